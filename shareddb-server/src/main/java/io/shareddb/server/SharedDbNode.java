@@ -471,7 +471,7 @@ public final class SharedDbNode implements AutoCloseable {
             operations = new Operations(own, joined, peerClient);
             accountOperations = new AccountOperations(joined, view::accounts, peerClient);
             view.joined(joined);
-            joined.role().addListener(monitor.leadership());
+            joined.role().addListener(monitor.roleListener());
             joined.start();
         } catch (InterruptedException e) {
             log.debug("{} is closed before it was a member", config.nodeName());

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -129,9 +130,18 @@ public final class ClusterMonitor implements AutoCloseable {
         var unused = thread.scheduleWithFixedDelay(this::look, 0, 1, TimeUnit.SECONDS);
     }
 
-    /** Who wants to know of this node's role. */
-    public Consumer<RoleView> leadership() {
-        return leadership;
+    /** The listener for this node's role. Register one. It does not block. */
+    public Consumer<RoleView> roleListener() {
+        return leadership.andThen(new ReseedWatch(own().name(), clock, this::happenedHere));
+    }
+
+    /** Changes threads, because events are written to a file. */
+    private void happenedHere(String level, String text, String detail) {
+        try {
+            thread.execute(() -> happened("node", level, name(nodes.own()), text, detail));
+        } catch (RejectedExecutionException e) {
+            log.debug("not recorded, because the node stops: {}", text);
+        }
     }
 
     private void look() {

@@ -3,7 +3,6 @@ package io.shareddb.api.monitoring;
 import io.shareddb.api.monitoring.ClusterEvent.Vote;
 import io.shareddb.api.operation.Operation;
 import io.shareddb.cluster.peer.DiskLevel;
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.replication.log.NodeId;
 import java.time.Clock;
 import java.time.Duration;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Notices what happens by comparing the cluster with how it was. Each node tells of itself; the leader tells of changes
- * of leader, of members, and of nodes that do not answer. One thread.
+ * of leader, of members, and of nodes that do not answer. Reseeds are left to {@link ReseedWatch}. One thread.
  */
 final class EventDetector {
     /** What lasts no longer belongs to a change of leader. */
@@ -117,8 +116,7 @@ final class EventDetector {
             phases.put(node.id(), new Phase(node.state(), node.reason(), at, false));
             return;
         }
-        boolean lasts = Duration.between(before.since(), at).compareTo(PASSING) > 0
-                || node.state().equals(NodeState.RESEEDING.name());
+        boolean lasts = Duration.between(before.since(), at).compareTo(PASSING) > 0;
         if (!before.told() && lasts && began(node)) {
             phases.put(node.id(), new Phase(node.state(), node.reason(), before.since(), true));
         }
@@ -127,7 +125,6 @@ final class EventDetector {
     /** Whether that is worth to be told. */
     private boolean began(NodeView node) {
         switch (node.state()) {
-            case "RESEEDING" -> tell("node", "warn", node.id(), node.id() + " is being reseeded", node.reason());
             case "DRAINING" -> tell("node", "info", node.id(), node.id() + " is drained", node.reason());
             case "FAILED" -> tell("node", "error", node.id(), node.id() + " needs help", node.reason());
             case "STARTING" -> {
@@ -146,15 +143,13 @@ final class EventDetector {
     private void over(NodeView node, Phase before, Instant at) {
         String took = seconds(Duration.between(before.since(), at));
         switch (before.state()) {
-            case "RESEEDING" ->
-                tell("node", "info", node.id(), node.id() + " was reseeded", "Took " + took + ". " + before.reason());
             case "DRAINING" ->
                 tell("node", "info", node.id(), node.id() + " is back in service", "It was drained for " + took + ".");
             default -> tell("node", "info", node.id(), node.id() + " is well again", "After " + took + ".");
         }
     }
 
-    private static String seconds(Duration time) {
+    static String seconds(Duration time) {
         return time.toSeconds() < 120 ? Math.max(1, time.toSeconds()) + " s" : time.toMinutes() + " min";
     }
 
