@@ -2,6 +2,7 @@ package io.shareddb.server;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.api.audit.AuditLog;
+import io.shareddb.api.monitoring.ClusterMonitor;
 import io.shareddb.api.secret.SecretStore;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -20,15 +21,18 @@ final class Renewal implements AutoCloseable {
     private final BooleanSupplier leads;
     private final SecretStore secrets;
     private final AuditLog audit;
+    private final ClusterMonitor monitor;
+    private boolean announced; // its thread only
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("renewal", true));
 
-    Renewal(NodeTrust trust, BooleanSupplier leads, SecretStore secrets, AuditLog audit) {
+    Renewal(NodeTrust trust, BooleanSupplier leads, SecretStore secrets, AuditLog audit, ClusterMonitor monitor) {
+        this.monitor = monitor;
         this.leads = leads;
         this.secrets = secrets;
         this.audit = audit;
         if (trust.secrets().size() > 1) {
-            var unused = thread.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+            var unused = thread.scheduleWithFixedDelay(this::look, LOOK_SECONDS / 2, LOOK_SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -37,9 +41,22 @@ final class Renewal implements AutoCloseable {
             if (leads.getAsBoolean()) {
                 secrets.renew();
                 audit.renew();
+                announce();
             }
         } catch (RuntimeException e) { // leadership moves, say
             log.info("what is encrypted with the cluster's previous secret stays so for now: {}", e.getMessage());
+        }
+    }
+
+    private void announce() {
+        if (!announced) {
+            announced = true;
+            monitor.happened(
+                    "settings",
+                    "info",
+                    null,
+                    "Secrets are encrypted with the present CLUSTER_SECRET",
+                    "CLUSTER_SECRET_PREVIOUS can be removed once all nodes use the new secret.");
         }
     }
 

@@ -3,20 +3,10 @@ package io.shareddb.server;
 import io.shareddb.api.cluster.ClusterServer;
 import io.shareddb.api.cluster.ClusterService;
 import io.shareddb.api.cluster.HttpPeerClient;
-import io.shareddb.api.data.DataEndpoints;
-import io.shareddb.api.diagnostics.DiagnosticsEndpoints;
-import io.shareddb.api.endpoint.EndpointGroup;
 import io.shareddb.api.endpoint.ForwardedRequest;
 import io.shareddb.api.endpoint.ForwardedResponse;
-import io.shareddb.api.endpoint.NodeRequests;
-import io.shareddb.api.history.HistoryEndpoints;
 import io.shareddb.api.http.HttpBindException;
-import io.shareddb.api.management.ManagementServer;
 import io.shareddb.api.management.ManagementService;
-import io.shareddb.api.management.NodeDetails;
-import io.shareddb.api.management.TimingsSource;
-import io.shareddb.api.monitoring.ClusterMonitor;
-import io.shareddb.api.original.OriginalEndpoints;
 import io.shareddb.cluster.bootstrap.Formation;
 import io.shareddb.cluster.bootstrap.FormationConfig;
 import io.shareddb.cluster.discovery.Discovery;
@@ -44,9 +34,7 @@ import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.replication.engine.EngineProcess;
 import io.shareddb.replication.engine.FoundEngine;
 import io.shareddb.replication.engine.sql.AccountReader;
-import io.shareddb.replication.history.TransactionHistory;
 import io.shareddb.replication.log.Members;
-import io.shareddb.replication.log.NodeId;
 import io.shareddb.replication.log.RemovedException;
 import io.shareddb.replication.log.raft.RaftReplicatedLog;
 import io.shareddb.replication.snapshot.CopyForm;
@@ -65,10 +53,6 @@ import io.shareddb.server.config.TlsConfig;
 import io.shareddb.server.layout.NodeLayout;
 import io.shareddb.server.layout.PasswordInbox;
 import io.shareddb.server.layout.PidFile;
-import io.shareddb.server.management.Diagnostics;
-import io.shareddb.server.management.EngineVariables;
-import io.shareddb.server.management.PeerRequests;
-import io.shareddb.server.management.ProxySqlConnections;
 import io.shareddb.server.management.RuntimeSettings;
 import io.shareddb.server.proxy.MySqlProxy;
 import io.shareddb.server.tls.CertificateFiles;
@@ -78,9 +62,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
-import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -122,7 +104,7 @@ import org.slf4j.LoggerFactory;
 public final class SharedDbNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedDbNode.class);
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "::1", "localhost", "127.0.0.0/8");
-    private static final Duration HISTORY_PATIENCE = Duration.ofSeconds(2);
+
     private static final int MAX_CALLERS = 20;
     private static final Duration LOOK_AROUND = Duration.ofMillis(200);
 
@@ -146,8 +128,7 @@ public final class SharedDbNode implements AutoCloseable {
     private final ClientAddresses clients;
     private final Optional<ClientCertificate> certificate;
     private final MySqlProxy proxy;
-    private final ClusterMonitor monitor;
-    private final ManagementServer management;
+    private final ManagementApi management;
     private volatile ClientAddresses listed;
     private volatile @Nullable ClusterMember member;
     private volatile @Nullable Operations operations;
@@ -203,51 +184,18 @@ public final class SharedDbNode implements AutoCloseable {
             cleanup.add(
                     "password requests",
                     new PasswordDesk(new PasswordInbox(layout), request -> accounts(known -> known.password(request))));
-            NodeRequests nodes =
-                    new PeerRequests(own.id(), () -> Optional.ofNullable(status().leader()), this::members, peerClient);
-            ProxySqlConnections data = cleanup.add("data connections", sqlConnections());
-            ApiAccess api =
-                    ApiAccess.of(config, trust, data, nodes, clients, uiTls(), () -> status().writable(), cleanup);
-            Management service = new Management();
-            TimingsSource timings = new CommitStages(
-                    () -> Optional.ofNullable(member).flatMap(ClusterMember::captureTimings),
-                    () -> Optional.ofNullable(member).map(ClusterMember::logTimings),
-                    proxy::metrics);
-            EngineVariables variables =
-                    new EngineVariables(() -> view.accounts().map(EngineAccounts.Source::administration));
-            ClusterFeatures cluster = ClusterFeatures.of(
-                    service,
-                    new NodeUsage(proxy, () -> Optional.ofNullable(member), layout.data()),
-                    nodes,
-                    settings,
-                    () -> NodeDetails.of(timings.timings(), variables.read()),
-                    layout,
+            management = ManagementApi.start(
+                    new ManagementApi.Node(
+                            settings,
+                            new Management(),
+                            () -> Optional.ofNullable(member),
+                            proxy,
+                            view,
+                            peerClient,
+                            trust,
+                            clients,
+                            uiTls()),
                     cleanup);
-            monitor = cluster.monitor();
-            NodeActivity activity = cleanup.add(
-                    "activity", new NodeActivity(config.nodeName(), proxy, view::activity, nodes, this::nameOf));
-            List<EndpointGroup> features = new ArrayList<>(api.endpoints());
-            features.addAll(cluster.groups());
-            features.add(new DiagnosticsEndpoints(Diagnostics.of(layout, config)));
-            features.add(new DataEndpoints(data));
-            features.add(new HistoryEndpoints(this::history, data, Clock.systemUTC()));
-            features.add(activity.sessions());
-            features.add(activity.statements());
-            features.add(new OriginalEndpoints(
-                    service,
-                    new ArchivedLog(() -> Optional.ofNullable(member).map(ClusterMember::archive)),
-                    api.endpoints()));
-            management = cleanup.add(
-                    "management API",
-                    new ManagementServer(
-                            address(config.ports().ui()),
-                            api.access(),
-                            service,
-                            timings,
-                            cleanup.add("metrics", activity.metrics(service, timings))::text,
-                            SharedDbNode.class.getClassLoader(),
-                            nodes,
-                            features));
             cleanup.add(
                     "cluster API",
                     new ClusterServer(address(config.ports().api()), config.nodeName(), trust.tls(), new Cluster()));
@@ -284,7 +232,7 @@ public final class SharedDbNode implements AutoCloseable {
                 config.ports().api(),
                 config.ports().ui(),
                 config.ports().raft());
-        node.monitor.start();
+        node.management.monitor().start();
         node.joining.start();
         return node;
     }
@@ -335,33 +283,6 @@ public final class SharedDbNode implements AutoCloseable {
                 ? new LeaderOnlyAccounts(all, () -> view.role().writable(), view::leaderEndpoint)
                 : all;
         return MySqlProxy.start(ProxySettings.of(config, clients, clientTls()), view, view, accounts, trust.peers());
-    }
-
-    private ProxySqlConnections sqlConnections() {
-        return new ProxySqlConnections(
-                new InetSocketAddress(config.ports().bindAddress(), proxy.port()),
-                proxy.apiLogin(),
-                new ProxySqlConnections.Naming() {
-                    @Override
-                    public String own() {
-                        return own.name();
-                    }
-
-                    @Override
-                    public String leader() {
-                        NodeId leader = status().leader();
-                        return members().stream()
-                                .filter(one -> one.id().equals(leader))
-                                .map(Member::name)
-                                .findFirst()
-                                .orElse("");
-                    }
-
-                    @Override
-                    public boolean leads() {
-                        return status().state() == NodeState.LEADING;
-                    }
-                });
     }
 
     private List<AccountReader.Account> accountsElsewhere(String user) throws IOException {
@@ -471,7 +392,7 @@ public final class SharedDbNode implements AutoCloseable {
             operations = new Operations(own, joined, peerClient);
             accountOperations = new AccountOperations(joined, view::accounts, peerClient);
             view.joined(joined);
-            joined.role().addListener(monitor.roleListener());
+            joined.role().addListener(management.monitor().roleListener());
             joined.start();
         } catch (InterruptedException e) {
             log.debug("{} is closed before it was a member", config.nodeName());
@@ -566,18 +487,6 @@ public final class SharedDbNode implements AutoCloseable {
         log.info("{} stopped", config.nodeName());
     }
 
-    private Optional<TransactionHistory> history() {
-        return Optional.ofNullable(member).map(joined -> new TransactionHistory(joined.archive(), HISTORY_PATIENCE));
-    }
-
-    private String nameOf(NodeId node) {
-        return members().stream()
-                .filter(member -> member.id().equals(node))
-                .map(Member::name)
-                .findFirst()
-                .orElse(node.value());
-    }
-
     /** With this one; empty before it is one. */
     private List<Member> members() {
         return Optional.ofNullable(member).map(ClusterMember::members).orElse(List.of());
@@ -665,7 +574,7 @@ public final class SharedDbNode implements AutoCloseable {
 
         @Override
         public ForwardedResponse manage(ForwardedRequest request) throws Exception {
-            return management.answer(request);
+            return management.server().answer(request);
         }
 
         @Override

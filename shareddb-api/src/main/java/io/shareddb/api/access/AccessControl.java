@@ -6,6 +6,7 @@ import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.Scope;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.store.ClusterTables;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.handlers.Cookie;
 import io.undertow.util.AttachmentKey;
@@ -49,11 +50,13 @@ public final class AccessControl implements Authenticator {
      * Of one node.
      *
      * @param sealer of the cluster, for cookies
+     * @param tables keep logouts
      */
-    public AccessControl(LocalToken local, ApiTokens tokens, Sealer sealer, DatabaseAccounts accounts) {
+    public AccessControl(
+            LocalToken local, ApiTokens tokens, Sealer sealer, ClusterTables tables, DatabaseAccounts accounts) {
         this.local = local;
         this.tokens = tokens;
-        this.sessions = new BrowserSessions(sealer, Clock.systemUTC());
+        this.sessions = new BrowserSessions(sealer, tables, Clock.systemUTC());
         this.logins = new Logins(accounts, System::nanoTime);
     }
 
@@ -165,7 +168,8 @@ public final class AccessControl implements Authenticator {
 
     @Override
     public String program(HttpServerExchange exchange) {
-        if (session(exchange).isPresent()) {
+        if (!exchange.getRequestHeaders().contains(Headers.AUTHORIZATION)
+                && exchange.getRequestCookie(SESSION_COOKIE) != null) {
             return "web console";
         }
         String program = String.valueOf(exchange.getRequestHeaders().getFirst(Headers.USER_AGENT));

@@ -107,8 +107,8 @@ public final class ApiTokens {
     }
 
     private void noteUse(String hash, long now) {
-        tables.note(connection ->
-                execute(connection, "UPDATE shareddb.tokens SET used_millis = " + now + " WHERE hash = ?", hash));
+        tables.note(connection -> ClusterTables.update(
+                connection, "UPDATE shareddb.tokens SET used_millis = " + now + " WHERE hash = ?", hash));
     }
 
     /** @param life null: until it is revoked */
@@ -145,19 +145,25 @@ public final class ApiTokens {
     }
 
     void revoke(String id) {
-        int count = tables.write(connection -> execute(connection, "DELETE FROM shareddb.tokens WHERE id = ?", id));
+        int count = tables.write(
+                connection -> ClusterTables.update(connection, "DELETE FROM shareddb.tokens WHERE id = ?", id));
         known.clear();
         if (count == 0) {
-            throw new ProblemException(
-                    new Problem(404, "no-such-token", "There is no token " + id, "it may have been revoked already"));
+            throw missing(id);
         }
     }
 
-    private static int execute(Connection connection, String sql, String parameter) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.setString(1, parameter);
-            return statement.executeUpdate();
-        }
+    /** Ends the request if there is no token {@code id}. */
+    ApiToken require(String id) {
+        return list().stream()
+                .filter(token -> token.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> missing(id));
+    }
+
+    private static ProblemException missing(String id) {
+        return new ProblemException(
+                new Problem(404, "no-such-token", "There is no token " + id, "it may have been revoked already"));
     }
 
     private static List<Row> rows(Connection connection, String condition, String parameter) throws SQLException {

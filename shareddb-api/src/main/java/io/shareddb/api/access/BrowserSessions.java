@@ -3,15 +3,14 @@ package io.shareddb.api.access;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.api.endpoint.Caller;
 import io.shareddb.api.endpoint.Scope;
+import io.shareddb.api.store.ClusterTables;
 import io.shareddb.cluster.member.ClusterJson;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Sessions of browsers. Nodes keep none: all that there is to know stands in the cookie, which only nodes can read and
@@ -24,9 +23,10 @@ final class BrowserSessions {
 
     private final Sealer sealer;
     private final Clock clock;
-    private final Map<String, Long> ended = new ConcurrentHashMap<>(); // id → when it would have expired
+    private final Logouts logouts;
 
-    BrowserSessions(Sealer sealer, Clock clock) {
+    BrowserSessions(Sealer sealer, ClusterTables tables, Clock clock) {
+        this.logouts = new Logouts(tables, clock);
         this.sealer = sealer;
         this.clock = clock;
     }
@@ -52,7 +52,7 @@ final class BrowserSessions {
         }
     }
 
-    /** Empty if it is none of this cluster's, has expired or was ended. */
+    /** Empty if it is none of this cluster's, has expired or was ended. May block. */
     Optional<BrowserSession> open(String cookie) {
         try {
             Optional<byte[]> content = sealer.open(Base64.getUrlDecoder().decode(cookie), ABOUT);
@@ -61,16 +61,14 @@ final class BrowserSessions {
             }
             BrowserSession session = ClusterJson.mapper().readValue(content.get(), BrowserSession.class);
             return Optional.of(session)
-                    .filter(open -> open.expiresMillis() > clock.millis() && !ended.containsKey(open.id()));
+                    .filter(open -> open.expiresMillis() > clock.millis() && !logouts.contains(open));
         } catch (IllegalArgumentException | IOException e) {
             return Optional.empty(); // another version's
         }
     }
 
     /** This node takes it no more. */
-    void end(String id) {
-        long now = clock.millis();
-        ended.values().removeIf(expires -> expires < now);
-        ended.put(id, now + LIFE.toMillis());
+    void end(BrowserSession session) {
+        logouts.add(session);
     }
 }

@@ -15,4 +15,9 @@ public interface DatabaseAccounts {
      * @throws ProblemException with 401 if the database lets nobody in with it, with 503 if it cannot tell now
      */
     Scope check(Caller.Login login, InetAddress client);
+
+    /** A number that changes with each change of accounts or grants; constant if nobody knows. Does not block. */
+    default long version() {
+        return 0;
+    }
 }

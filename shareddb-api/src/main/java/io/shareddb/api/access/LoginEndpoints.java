@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class LoginEndpoints implements EndpointGroup {
     private static final Logger log = LoggerFactory.getLogger(LoginEndpoints.class);
     private static final String PATH = "/v1/session";
-    private static final String ID = "id";
+    private static final String COOKIE = "cookie";
 
     private final AccessControl access;
     private final NodeRequests nodes;
@@ -96,14 +96,14 @@ public final class LoginEndpoints implements EndpointGroup {
 
     /** Here and on the other nodes that answer. */
     private Response logout(Request request) {
-        Optional<String> told = request.query(ID);
+        Optional<String> told = request.query(COOKIE);
         if (told.isPresent()) {
-            access.sessions().end(told.get());
+            access.sessions().open(told.get()).ifPresent(access.sessions()::end);
             return Response.nothing();
         }
         return new Response.Detached(exchange -> {
             access.session(exchange).ifPresent(session -> {
-                access.sessions().end(session.id());
+                access.sessions().end(session);
                 nodes.others().forEach(node -> tell(node, session, request.caller()));
             });
             setCookie(exchange, AccessControl.SESSION_COOKIE, "", true, 0);
@@ -114,7 +114,7 @@ public final class LoginEndpoints implements EndpointGroup {
     }
 
     private void tell(NodeId node, BrowserSession session, Caller caller) {
-        Map<String, String> which = Map.of(ID, session.id());
+        Map<String, String> which = Map.of(COOKIE, access.sessions().cookie(session));
         nodes.send(node, new ForwardedRequest("DELETE", PATH, which, caller, new byte[0]))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {

@@ -13,7 +13,10 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -21,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Database accounts whose passwords were right a short while ago, so that not each request costs a login at the
- * database. What was changed there counts within a minute. While the database cannot tell, what it said last holds.
- * Thread-safe.
+ * database. A change of accounts counts at once. While the database cannot tell, what it said since the last change
+ * holds. Thread-safe.
  */
 final class Logins {
     private static final long FRESH_NANOS = Duration.ofMinutes(1).toNanos();
@@ -32,11 +35,15 @@ final class Logins {
     /** Answers to wrong passwords take their time; those who wait for them must leave threads to others. */
     private static final int AT_A_TIME = 8;
 
-    private record Known(Scope scope, long nanos) {}
+    /** How long a request waits for the check of another. */
+    private static final int SHARE_SECONDS = 2;
+
+    private record Known(Scope scope, long version, long nanos) {}
 
     private final DatabaseAccounts accounts;
     private final LongSupplier nanos;
     private final Semaphore places = new Semaphore(AT_A_TIME);
+    private final Map<String, CompletableFuture<Scope>> underWay = new ConcurrentHashMap<>();
     private final SecretKeySpec nameKey; // no password stays in memory for this
 
     private final Map<String, Known> known = new LinkedHashMap<>(16, 0.75f, true) {
@@ -65,11 +72,12 @@ final class Logins {
     Scope check(Caller.Login login, InetAddress client, @Nullable Scope otherwise) {
         String name = name(login, client);
         Optional<Known> before = known(name, USABLE_NANOS);
-        if (before.isPresent() && nanos.getAsLong() - before.get().nanos() < FRESH_NANOS) {
+        boolean outdated = before.isPresent() && before.get().version() != accounts.version();
+        if (before.isPresent() && !outdated && nanos.getAsLong() - before.get().nanos() < FRESH_NANOS) {
             return before.get().scope();
         }
         try {
-            return checkNow(login, client);
+            return checkOnce(name + " " + accounts.version(), login, client);
         } catch (ProblemException e) {
             if (e.problem().status() == 401) {
                 synchronized (known) {
@@ -78,11 +86,35 @@ final class Logins {
                 throw e;
             }
             Scope last = before.map(Known::scope).orElse(otherwise);
-            if (last == null) {
+            boolean provoked = before.isEmpty() && e.problem().status() == 429; // anybody can bring that about
+            if (last == null || outdated || provoked) {
                 throw e;
             }
             return last;
         }
+    }
+
+    /** Requests that come together with the same login, as those of a page do, share one check. */
+    private Scope checkOnce(String key, Caller.Login login, InetAddress client) {
+        CompletableFuture<Scope> own = new CompletableFuture<>();
+        CompletableFuture<Scope> first = underWay.putIfAbsent(key, own);
+        if (first != null) {
+            return shared(first).orElseGet(() -> checkNow(login, client));
+        }
+        try {
+            Scope scope = checkNow(login, client);
+            own.complete(scope);
+            return scope;
+        } finally {
+            underWay.remove(key);
+            own.completeExceptionally(new IllegalStateException("the check failed"));
+        }
+    }
+
+    private static Optional<Scope> shared(CompletableFuture<Scope> check) {
+        return check.handle((scope, failure) -> Optional.ofNullable(scope))
+                .completeOnTimeout(Optional.empty(), SHARE_SECONDS, TimeUnit.SECONDS)
+                .join();
     }
 
     /** The same without what is known from before. */
@@ -96,9 +128,10 @@ final class Logins {
                     "try again in a few seconds"));
         }
         try {
+            long version = accounts.version(); // first, so that a change meanwhile outdates the answer
             Scope scope = accounts.check(login, client);
             synchronized (known) {
-                known.put(name(login, client), new Known(scope, nanos.getAsLong()));
+                known.put(name(login, client), new Known(scope, version, nanos.getAsLong()));
             }
             return scope;
         } finally {

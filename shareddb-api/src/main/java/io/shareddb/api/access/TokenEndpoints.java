@@ -3,6 +3,7 @@ package io.shareddb.api.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
+import io.shareddb.api.endpoint.Preview;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
@@ -32,15 +33,21 @@ public final class TokenEndpoints implements EndpointGroup {
         return List.of(
                 Endpoint.of("GET", "/v1/tokens", Scope.ADMIN, request -> Response.json(Map.of("items", tokens.list()))),
                 Endpoint.of("POST", "/v1/tokens", Scope.ADMIN, this::add),
-                Endpoint.of("DELETE", "/v1/tokens/{token}", Scope.ADMIN, request -> {
-                    tokens.revoke(request.path("token"));
-                    return Response.nothing();
-                }));
+                Endpoint.of("DELETE", "/v1/tokens/{token}", Scope.ADMIN, this::revoke));
     }
 
     @Override
     public String document() {
         return "tokens";
+    }
+
+    private Response revoke(Request request) {
+        String id = request.path("token");
+        if (request.dryRun()) {
+            return Preview.allowing("The token " + tokens.require(id).name() + " stops working.");
+        }
+        tokens.revoke(id);
+        return Response.nothing();
     }
 
     private Response add(Request request) {
@@ -61,6 +68,9 @@ public final class TokenEndpoints implements EndpointGroup {
         if (!forever && (!days.canConvertToInt() || days.asInt() < 1 || days.asInt() > MAX_DAYS)) {
             throw new ProblemException(
                     Problem.badRequest("days: " + days.asText() + " (expected: 1 to " + MAX_DAYS + ", or null)"));
+        }
+        if (request.dryRun()) {
+            return Preview.allowing("The token " + name + " is created with the scope " + wanted + ".");
         }
         ApiTokens.Created created = tokens.add(
                 name,

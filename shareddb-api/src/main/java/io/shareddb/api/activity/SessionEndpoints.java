@@ -8,6 +8,7 @@ import io.shareddb.api.endpoint.ForwardedResponse;
 import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.OtherNodes;
 import io.shareddb.api.endpoint.Place;
+import io.shareddb.api.endpoint.Preview;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
@@ -77,8 +78,30 @@ public final class SessionEndpoints implements EndpointGroup {
         return SessionList.merge(parts.items(), parts.missing());
     }
 
-    private Response end(Request request, String what) {
+    private Response preview(Caller caller, long id, boolean queryOnly) throws IOException {
+        SessionView session = all(caller).items().stream()
+                .filter(one -> one.id().equals(Long.toString(id)))
+                .findFirst()
+                .orElseThrow(() -> new ProblemException(noSuchSession(id)));
+        Preview.Builder checks = new Preview.Builder()
+                .ok((queryOnly ? "The statement of session " : "Session ") + id + " of " + session.user()
+                        + " is ended.");
+        if (!queryOnly && session.transaction() != null) {
+            checks.warn("Its open transaction is rolled back.");
+        }
+        if (!caller.scope().includes(Scope.OPERATE) && caller.login() == null) {
+            checks.error("This token may not end sessions.");
+        } else if (!caller.scope().includes(Scope.OPERATE) && !caller.name().equals(session.user())) {
+            checks.warn("It belongs to another account, so you need the privilege that KILL needs.");
+        }
+        return Response.json(checks.build());
+    }
+
+    private Response end(Request request, String what) throws IOException {
         long id = id(request);
+        if (request.dryRun()) {
+            return preview(request.caller(), id, !what.isEmpty());
+        }
         if (source.end(request.caller(), id, !what.isEmpty())) {
             return Response.nothing();
         }
@@ -96,8 +119,7 @@ public final class SessionEndpoints implements EndpointGroup {
                 .flatMap(Optional::stream)
                 .filter(answer -> answer.status() != 404)
                 .findFirst()
-                .<Response>map(answer ->
-                        new Response.Whole(answer.status(), answer.mediaType(), answer.body(), answer.headers()))
+                .<Response>map(ForwardedResponse::whole)
                 .orElseThrow(() -> new ProblemException(unknown(id, answers)));
     }
 

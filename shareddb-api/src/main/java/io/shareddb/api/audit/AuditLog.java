@@ -54,17 +54,19 @@ public final class AuditLog {
     void append(List<AuditEntry> entries) {
         tables.write(connection -> {
             try (PreparedStatement first = connection.prepareStatement(
-                    "INSERT IGNORE INTO shareddb.audit_head (id, number, hash, seal) VALUES (1, 0, ?, '')")) {
+                    "INSERT INTO shareddb.audit_head (id, number, hash, seal) VALUES (1, 0, ?, '')"
+                            + " ON DUPLICATE KEY UPDATE id = id")) {
                 first.setString(1, AuditChain.START); // others wait for this row
                 first.executeUpdate();
             }
             Head head = head(connection, " FOR UPDATE");
+            boolean genuine = head.number() == 0 || isSealed(head);
             for (AuditEntry entry : entries) {
                 String text = text(entry.numbered(head.number() + 1));
                 head = new Head(head.number() + 1, AuditChain.hash(head.hash(), text), new byte[0]);
                 insert(connection, head, text);
             }
-            return update(connection, head);
+            return update(connection, head, genuine);
         });
     }
 
@@ -86,12 +88,13 @@ public final class AuditLog {
         }
     }
 
-    private int update(Connection connection, Head head) throws SQLException {
+    /** @param genuine false if no node wrote the head before this one: a seal would vouch for a forged chain */
+    private int update(Connection connection, Head head, boolean genuine) throws SQLException {
         try (PreparedStatement update = connection.prepareStatement(
                 "UPDATE shareddb.audit_head SET number = ?, hash = ?, seal = ? WHERE id = 1")) {
             update.setLong(1, head.number());
             update.setString(2, head.hash());
-            update.setBytes(3, sealer.seal(head.text(), ABOUT));
+            update.setBytes(3, genuine ? sealer.seal(head.text(), ABOUT) : new byte[0]);
             return update.executeUpdate();
         }
     }
@@ -108,7 +111,10 @@ public final class AuditLog {
     public void renew() {
         Head head = tables.read(Head.NONE, connection -> head(connection, ""));
         if (head.number() > 0 && !sealer.isCurrent(head.seal(), ABOUT) && isSealed(head)) {
-            tables.write(connection -> update(connection, head(connection, " FOR UPDATE")));
+            tables.write(connection -> {
+                Head locked = head(connection, " FOR UPDATE");
+                return update(connection, locked, isSealed(locked));
+            });
         }
     }
 

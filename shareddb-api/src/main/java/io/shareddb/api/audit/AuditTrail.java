@@ -1,12 +1,13 @@
 package io.shareddb.api.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.endpoint.BodyFields;
 import io.shareddb.api.endpoint.Caller;
 import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.RequestListener;
 import io.shareddb.api.http.Problem;
+import io.shareddb.api.http.ProblemException;
 import io.shareddb.cluster.member.ClusterJson;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -16,12 +17,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Makes audit entries of requests. Thread-safe, does not block. */
+/** Makes audit entries of requests. Thread-safe; waits for the local disk. */
 public final class AuditTrail implements RequestListener {
     private static final String VERIFY = "POST /v1/audit/verify";
-    private static final String READ_SECRET = "GET /v1/secrets/{name}";
+    private static final Set<String> READ_SECRET = Set.of("GET /v1/secrets/{name}", "GET /secret/{key}");
+    private static final String SETTINGS = "PATCH /v1/config";
+    private static final String LOGOUT = "DELETE /v1/session";
     private static final String QUERY = "POST /v1/query";
     private static final String LOGIN = "POST /v1/session";
     private static final int MAX_TEXT = 300;
@@ -73,8 +77,12 @@ public final class AuditTrail implements RequestListener {
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         if (!isTold(operation, fields)
                 || (operation.equals(LOGIN) && refusal != null && !isFirst(caller.address(), ONCE_IN, now))
-                || (operation.equals(READ_SECRET)
-                        && !isFirst(caller.name() + " " + caller.address() + " " + request, READ_ONCE_IN, now))) {
+                || (operation.equals(LOGOUT) && caller.name().isEmpty())
+                || (READ_SECRET.contains(operation)
+                        && !isFirst(
+                                caller.name() + " " + caller.address() + " " + request + " " + (refusal == null),
+                                READ_ONCE_IN,
+                                now))) {
             return;
         }
         String user = caller.name().isEmpty() ? fields.path("user").asText() : caller.name();
@@ -86,18 +94,17 @@ public final class AuditTrail implements RequestListener {
                 caller.address(),
                 client,
                 writer.node(),
-                action(operation, fields),
+                action(operation, fields, refusal == null),
                 result,
-                Optional.ofNullable(refusal).map(why -> shortened(why.detail())).orElse(null),
+                Optional.ofNullable(refusal).map(AuditTrail::reason).orElse(null),
                 shortened(request)));
     }
 
     private static boolean isTold(String operation, JsonNode fields) {
         return switch (operation) {
             case VERIFY -> false;
-            case READ_SECRET -> true;
             case QUERY -> fields.path("write").asBoolean();
-            default -> !operation.startsWith("GET ");
+            default -> !operation.startsWith("GET ") || READ_SECRET.contains(operation);
         };
     }
 
@@ -113,17 +120,22 @@ public final class AuditTrail implements RequestListener {
         }
     }
 
+    /** The details of bad input and of the database's errors quote values, so only their code is recorded. */
+    private static String reason(Problem refusal) {
+        return refusal.status() == 400 || refusal.code().startsWith("ERROR ")
+                ? refusal.code()
+                : shortened(refusal.detail());
+    }
+
     private static JsonNode fields(byte[] body) {
         try {
-            return body.length == 0
-                    ? ClusterJson.mapper().createObjectNode()
-                    : ClusterJson.mapper().readTree(body);
-        } catch (IOException e) { // it is longer than what is kept, or wrong
+            return BodyFields.of(body);
+        } catch (ProblemException e) { // the request was refused for it
             return ClusterJson.mapper().createObjectNode();
         }
     }
 
-    private String action(String operation, JsonNode fields) {
+    private String action(String operation, JsonNode fields, boolean done) {
         StringBuilder action = new StringBuilder(actions.getOrDefault(operation, operation));
         if (operation.equals(QUERY)) { // of which no more is told: statements hold passwords and data
             String first = fields.path("sql").asText().strip().split("\\W", 2)[0];
@@ -131,9 +143,11 @@ public final class AuditTrail implements RequestListener {
                     .append(shortened(first.toUpperCase(Locale.ROOT)))
                     .toString();
         }
-        for (String name : TOLD) {
+        boolean settings = done && operation.equals(SETTINGS); // none that can be changed at run time is secret
+        Iterable<String> names = settings ? fields::fieldNames : TOLD;
+        for (String name : names) {
             JsonNode value = fields.path(name);
-            if (value.isValueNode() && !value.isNull()) {
+            if (value.isValueNode() && (settings || !value.isNull())) {
                 action.append(' ').append(name).append('=').append(shortened(value.asText()));
             }
         }

@@ -1,33 +1,37 @@
 package io.shareddb.api.audit;
 
 import io.shareddb.api.http.ProblemException;
-import java.util.ArrayList;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes entries on a thread of its own, so that nobody waits for them; while there is no leader, they wait. Each stands
- * in the node's log as well. Thread-safe.
+ * Moves entries from the node's {@linkplain AuditSpool spool} to the database, on a thread of its own. Each is written at
+ * least once, and stands in the node's log as well. Thread-safe.
  */
 public final class AuditWriter implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditWriter.class);
-    private static final int MAX_WAITING = 10_000;
+
     private static final int AT_ONCE = 100;
     private static final long AGAIN_MILLIS = 1000;
     private static final long CLOSE_MILLIS = 3000;
 
     private final AuditLog audit;
     private final String node;
-    private final BlockingQueue<AuditEntry> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
+    private final AuditSpool spool;
     private final Thread thread;
-    private volatile boolean closed;
 
-    /** @param node the name of this one */
-    public AuditWriter(AuditLog audit, String node) {
+    /**
+     * Starts with what an earlier process left.
+     *
+     * @param node the name of this one
+     * @param spoolFile where entries wait for a leader
+     */
+    public AuditWriter(AuditLog audit, String node, Path spoolFile) throws IOException {
+        this.spool = new AuditSpool(spoolFile);
         this.audit = audit;
         this.node = node;
         thread = new Thread(this::run, node + "-audit");
@@ -43,8 +47,8 @@ public final class AuditWriter implements AutoCloseable {
                 entry.client(),
                 entry.request(),
                 entry.result());
-        if (!waiting.offer(entry)) {
-            log.error("the audit log lacks an entry, which stands above: {} wait already", MAX_WAITING);
+        if (!spool.add(entry)) {
+            log.error("the audit log lacks an entry, which stands above: too many wait already");
         }
     }
 
@@ -53,22 +57,14 @@ public final class AuditWriter implements AutoCloseable {
     }
 
     private void run() {
-        List<AuditEntry> next = new ArrayList<>();
         try {
-            while (!closed || !waiting.isEmpty()) {
-                AuditEntry first = waiting.poll(AGAIN_MILLIS, TimeUnit.MILLISECONDS);
-                if (first != null) {
-                    next.add(first);
-                    waiting.drainTo(next, AT_ONCE - 1);
-                    write(next);
-                    next.clear();
-                }
+            while (!Thread.currentThread().isInterrupted()) {
+                List<AuditEntry> next = spool.peek(AT_ONCE);
+                write(next);
+                spool.remove(next.size());
             }
         } catch (InterruptedException e) {
-            int lost = next.size() + waiting.size();
-            if (lost > 0) {
-                log.error("the audit log lacks {} entries, which stand above: no leader took them", lost);
-            }
+            log.debug("audit entries that wait are written after the next start");
         }
     }
 
@@ -86,16 +82,13 @@ public final class AuditWriter implements AutoCloseable {
         }
     }
 
-    /** Gives what waits a moment. */
+    /** Lets a write that is under way finish. */
     @Override
     public void close() {
-        closed = true;
+        thread.interrupt();
         try {
             thread.join(CLOSE_MILLIS);
-            thread.interrupt();
-            thread.join();
         } catch (InterruptedException e) {
-            thread.interrupt();
             Thread.currentThread().interrupt();
         }
     }

@@ -33,7 +33,7 @@ record QueryRequest(NamedParameters statement, SqlConnections.Options options, i
         check(!sql.isBlank(), "sql: nothing (expected: a statement)");
         if (!text(body, "atSeq").isEmpty()) {
             throw new ProblemException(
-                    new Problem(501, "no-history", "The past cannot be queried yet", "atSeq: " + text(body, "atSeq")));
+                    new Problem(400, "no-history", "The past cannot be queried yet", "atSeq: " + text(body, "atSeq")));
         }
         String consistency = text(body, "consistency");
         check(

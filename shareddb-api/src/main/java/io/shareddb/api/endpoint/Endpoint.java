@@ -27,4 +27,14 @@ public record Endpoint(String method, String path, Scope scope, Place place, Han
     public Endpoint at(Place where) {
         return new Endpoint(method, path, scope, where, handler);
     }
+
+    /** Whether its method is one that may change something. */
+    public boolean changes() {
+        return !method.equals("GET");
+    }
+
+    /** The same with another handler. */
+    public Endpoint handledBy(Handler other) {
+        return new Endpoint(method, path, scope, place, other);
+    }
 }

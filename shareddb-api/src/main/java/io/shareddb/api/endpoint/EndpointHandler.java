@@ -6,6 +6,7 @@ import io.shareddb.api.http.ErrorHandler;
 import io.shareddb.api.http.Operations;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
+import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.replication.log.NodeId;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
@@ -39,7 +40,7 @@ public final class EndpointHandler implements HttpHandler {
     private final NodeRequests nodes;
     private final RequestListener listener;
     private final HttpHandler otherwise;
-    private final Duration bodyTime;
+    private final RequestBodies bodies;
 
     /**
      * Of {@code endpoints}.
@@ -64,7 +65,7 @@ public final class EndpointHandler implements HttpHandler {
             RequestListener listener,
             HttpHandler otherwise,
             Duration bodyTime) {
-        this.bodyTime = bodyTime;
+        this.bodies = new RequestBodies(bodyTime);
         this.listener = listener;
         this.endpoints = new EndpointTable(endpoints);
         this.authenticator = authenticator;
@@ -79,37 +80,47 @@ public final class EndpointHandler implements HttpHandler {
             otherwise.handleRequest(exchange);
             return;
         }
-        new BlockingHandler(new ErrorHandler(blocking -> answer(blocking, found.get()))).handleRequest(exchange);
+        bodies.receive(
+                exchange,
+                (same, body) -> same.dispatch(
+                        new BlockingHandler(new ErrorHandler(blocking -> answer(blocking, found.get(), body)))));
     }
 
-    private void answer(HttpServerExchange exchange, Match found) throws Exception {
+    private void answer(HttpServerExchange exchange, Match found, byte[] body) throws Exception {
         Caller caller = authenticator.authenticate(exchange);
         if (caller.scope() == Scope.NONE && found.endpoint().scope() != Scope.NONE) {
             throw new ProblemException(authenticator.refusal(exchange, found.endpoint()));
         }
-        RequestBody body = new RequestBody(exchange, bodyTime);
+        Response response;
         try {
             check(found.endpoint(), caller);
             checkMediaType(exchange);
-            send(exchange, respond(exchange, found, caller, body));
-            tell(exchange, found, caller, body, null);
+            response = respond(exchange, found, caller, body);
         } catch (ProblemException e) {
             if (e.problem().code().equals("unauthorized") && caller.scope() == Scope.NONE) { // says how to log in
                 throw new ProblemException(authenticator.refusal(exchange, found.endpoint()));
             }
             tell(exchange, found, caller, body, e.problem());
             throw e;
-        } finally {
-            body.complete();
+        } catch (Exception e) {
+            tell(exchange, found, caller, body, Problem.internal("the request failed"));
+            throw e;
         }
+        tell(exchange, found, caller, body, refusal(response)); // first: a client that hangs up must not escape it
+        send(exchange, response);
     }
 
-    private void tell(
-            HttpServerExchange exchange, Match found, Caller caller, RequestBody body, @Nullable Problem refusal) {
-        if (!flag(exchange, "dryRun")) {
+    /** The problem that another node, or a handler, answers with instead of throwing it. */
+    private static @Nullable Problem refusal(Response response) throws IOException {
+        return response instanceof Response.Whole whole && whole.mediaType().startsWith(Problem.MEDIA_TYPE)
+                ? ClusterJson.mapper().readValue(whole.body(), Problem.class)
+                : null;
+    }
+
+    private void tell(HttpServerExchange exchange, Match found, Caller caller, byte[] body, @Nullable Problem refusal) {
+        if (!(found.endpoint().changes() && flag(exchange, "dryRun"))) {
             String request = exchange.getRequestMethod() + " " + path(exchange);
-            listener.answered(
-                    caller, authenticator.program(exchange), found.endpoint(), request, body.beginning(), refusal);
+            listener.answered(caller, authenticator.program(exchange), found.endpoint(), request, body, refusal);
         }
     }
 
@@ -117,8 +128,7 @@ public final class EndpointHandler implements HttpHandler {
         return query(exchange).getOrDefault(name, "").equals("true");
     }
 
-    private Response respond(HttpServerExchange exchange, Match found, Caller caller, RequestBody body)
-            throws Exception {
+    private Response respond(HttpServerExchange exchange, Match found, Caller caller, byte[] body) throws Exception {
         Map<String, String> query = query(exchange);
         Optional<NodeId> elsewhere = elsewhere(found);
         if (elsewhere.isPresent()) {
@@ -130,7 +140,7 @@ public final class EndpointHandler implements HttpHandler {
                 query,
                 Optional.ofNullable(exchange.getRequestHeaders().getFirst(Headers.ACCEPT))
                         .orElse(""),
-                body,
+                new ByteArrayInputStream(body),
                 task -> ClientWatch.start(exchange, task));
         return found.endpoint().handler().handle(request);
     }
@@ -179,9 +189,7 @@ public final class EndpointHandler implements HttpHandler {
     }
 
     private Response forward(
-            NodeId node, HttpServerExchange exchange, Map<String, String> query, Caller caller, RequestBody received)
-            throws IOException {
-        byte[] body = received.readAllBytes(); // bounded by the server
+            NodeId node, HttpServerExchange exchange, Map<String, String> query, Caller caller, byte[] body) {
         return Operations.await(nodes.send(
                         node,
                         new ForwardedRequest(

@@ -24,7 +24,8 @@ public record ForwardedResponse(int status, String mediaType, byte[] body, Map<S
         return ClusterJson.mapper().readTree(body);
     }
 
-    Response.Whole whole() {
+    /** As a handler returns it. */
+    public Response.Whole whole() {
         return new Response.Whole(status, mediaType, body, headers);
     }
 }

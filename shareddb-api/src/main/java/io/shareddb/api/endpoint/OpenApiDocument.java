@@ -44,7 +44,18 @@ public final class OpenApiDocument {
                         group.document());
             }
         }
+        all.path("paths").forEach(path -> path.forEachEntry(OpenApiDocument::addProblems));
         return all;
+    }
+
+    /** Every request can be refused. */
+    private static void addProblems(String field, JsonNode operation) {
+        if (!FOR_ALL_METHODS.contains(field)) {
+            operation
+                    .withObjectProperty("responses")
+                    .putObject("default")
+                    .put("$ref", "#/components/responses/Problem");
+        }
     }
 
     private static void check(EndpointGroup group, JsonNode paths) {

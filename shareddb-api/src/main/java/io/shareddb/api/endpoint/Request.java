@@ -5,6 +5,7 @@ import io.shareddb.api.http.Operations;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.cluster.member.ClusterJson;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;
@@ -43,7 +44,8 @@ public record Request(
         Runnable onHangUp(Runnable task);
     }
 
-    static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    /** Name of the header. */
+    public static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
     public Request {
         path = Map.copyOf(path);
@@ -121,7 +123,7 @@ public record Request(
     }
 
     public boolean flag(String name) {
-        String value = query(name).orElse("false");
+        String value = query.getOrDefault(name, "false");
         return switch (value) {
             case "true" -> true;
             case "false" -> false;
@@ -141,7 +143,13 @@ public record Request(
         return bytes.length == 0 ? ClusterJson.mapper().createObjectNode() : Operations.read(bytes, JsonNode.class);
     }
 
-    private byte[] bytes() {
+    /** The same request with a body that can be read again. */
+    public Request withBody(byte[] bytes) {
+        return new Request(caller, path, query, accept, new ByteArrayInputStream(bytes), client);
+    }
+
+    /** Reads the body, which is possible once. */
+    public byte[] bytes() {
         try {
             return body.readAllBytes();
         } catch (IOException e) {

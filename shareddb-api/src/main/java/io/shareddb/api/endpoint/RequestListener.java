@@ -3,15 +3,15 @@ package io.shareddb.api.endpoint;
 import io.shareddb.api.http.Problem;
 import org.jspecify.annotations.Nullable;
 
-/** Hears of each request of callers that were let in. Thread-safe, does not block. */
+/** Hears of each request of callers that were let in. Thread-safe; may block for a moment. */
 @FunctionalInterface
 public interface RequestListener {
     /**
-     * A request was answered.
+     * A request was executed or refused. Its client does not know yet.
      *
      * @param client the program that sent it, for people
      * @param request its method and path
-     * @param body how its body begins; empty for none
+     * @param body its body; empty for none
      * @param refusal why nothing was done; null if it was
      */
     void answered(

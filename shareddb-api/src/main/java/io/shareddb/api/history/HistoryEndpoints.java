@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class HistoryEndpoints implements EndpointGroup {
+    private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
     private static final int BUCKETS = 120;
 
     private final Supplier<Optional<TransactionHistory>> history;
@@ -192,7 +193,12 @@ public final class HistoryEndpoints implements EndpointGroup {
 
     private static Instant time(String text) {
         try {
-            return Instant.parse(text);
+            Instant time = Instant.parse(text);
+            if (time.isBefore(Instant.EPOCH) || time.isAfter(LATEST)) {
+                throw new ProblemException(
+                        Problem.badRequest("time: " + text + " (expected: a year from 1970 to 9999)"));
+            }
+            return time;
         } catch (java.time.format.DateTimeParseException e) {
             throw new ProblemException(Problem.badRequest(text + " (expected: a time such as 2026-12-01T10:00:00Z)"));
         }

@@ -5,7 +5,6 @@ import io.shareddb.cluster.member.ClusterJson;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 
 /** Writes answers. Stateless. */
 public final class JsonResponses {
@@ -28,11 +27,6 @@ public final class JsonResponses {
     /** Ends {@code exchange} with a problem. */
     public static void sendProblem(HttpServerExchange exchange, Problem problem) {
         send(exchange, problem.status(), Problem.MEDIA_TYPE, json(problem));
-    }
-
-    /** Ends {@code exchange} with {@code text}. */
-    public static void sendText(HttpServerExchange exchange, String contentType, String text) {
-        send(exchange, 200, contentType, text.getBytes(StandardCharsets.UTF_8));
     }
 
     static void send(HttpServerExchange exchange, int status, String contentType, byte[] body) {

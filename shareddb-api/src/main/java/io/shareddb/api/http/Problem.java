@@ -69,6 +69,16 @@ public record Problem(
         return new Problem(409, "conflict", "Conflict", detail);
     }
 
+    /** For an {@code Idempotency-Key} that came with another request before. */
+    public static Problem keyReused() {
+        return new Problem(
+                422,
+                "key-reused",
+                "This key belongs to another request",
+                "the Idempotency-Key was used with another path or body",
+                "Use a new key for each change.");
+    }
+
     public static Problem tooLarge(String detail) {
         return new Problem(413, "too-large", "Too large", detail);
     }

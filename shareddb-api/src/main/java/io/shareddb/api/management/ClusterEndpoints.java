@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
 import io.shareddb.api.endpoint.Place;
+import io.shareddb.api.endpoint.Preview;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
@@ -88,8 +89,11 @@ public final class ClusterEndpoints implements EndpointGroup {
         if (request.dryRun()) {
             return Response.json(preview);
         }
-        preview.require();
-        return operations.start(request, kind, title, node == null ? null : node.id(), task);
+        String about = node == null ? null : node.id();
+        return operations.repeated(request, kind, about).orElseGet(() -> {
+            preview.require();
+            return operations.start(request, kind, title, about, task);
+        });
     }
 
     private Response switchover(Request request) {
@@ -133,9 +137,7 @@ public final class ClusterEndpoints implements EndpointGroup {
     private Response resume(Request request) throws Exception {
         NodeView node = node(request);
         if (request.dryRun()) {
-            return Response.json(new Preview.Builder()
-                    .ok(node.id() + " takes clients again and may lead.")
-                    .build());
+            return Preview.allowing(node.id() + " takes clients again and may lead.");
         }
         changes.resume(node);
         return Response.json(node(request));
@@ -154,6 +156,12 @@ public final class ClusterEndpoints implements EndpointGroup {
     }
 
     private Response remove(Request request) {
+        if (monitor.node(request.path("node")).isEmpty() && !request.dryRun()) { // removed by the first attempt?
+            Optional<Response> repeated = operations.repeated(request, "remove", request.path("node"));
+            if (repeated.isPresent()) {
+                return repeated.get();
+            }
+        }
         NodeView node = node(request);
         boolean force = request.flag("force");
         return change(

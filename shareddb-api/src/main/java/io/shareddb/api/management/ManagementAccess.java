@@ -1,5 +1,6 @@
 package io.shareddb.api.management;
 
+import io.shareddb.api.access.IdempotencyKeys;
 import io.shareddb.api.audit.AuditWriter;
 import io.shareddb.api.endpoint.Authenticator;
 import io.shareddb.api.endpoint.Caller;
@@ -16,16 +17,21 @@ import javax.net.ssl.SSLContext;
  * @param others clients of other machines that get more than probes and metrics
  * @param tls encrypts; empty for plain HTTP
  * @param audit keeps who changed what; empty: nobody does
+ * @param keys keeps responses for requests that are repeated; empty: nobody does
+ * @param openMetrics whether {@code /metrics} answers everybody without a login
  */
 public record ManagementAccess(
         Authenticator authenticator,
         Predicate<InetAddress> others,
         Optional<SSLContext> tls,
-        Optional<AuditWriter> audit) {
+        Optional<AuditWriter> audit,
+        Optional<IdempotencyKeys> keys,
+        boolean openMetrics) {
     /** For tests: everybody on this machine may do everything. */
     public static ManagementAccess ofThisMachine() {
         Authenticator local = exchange ->
                 new Caller("local", Scope.ADMIN, exchange.getSourceAddress().getHostString(), null);
-        return new ManagementAccess(local, address -> false, Optional.empty(), Optional.empty());
+        return new ManagementAccess(
+                local, address -> false, Optional.empty(), Optional.empty(), Optional.empty(), true);
     }
 }

@@ -9,6 +9,7 @@ import io.shareddb.api.endpoint.ForwardedRequest;
 import io.shareddb.api.endpoint.ForwardedResponse;
 import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.OpenApiDocument;
+import io.shareddb.api.endpoint.OperationContract;
 import io.shareddb.api.endpoint.RequestListener;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
@@ -24,6 +25,8 @@ import io.shareddb.cluster.peer.NodeStatus;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +36,7 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * The management API and the pages. Thread-safe. Pages, probes and metrics need no login.
+ * The management API and the pages. Thread-safe. Pages and probes need no login, and metrics only if so set.
  *
  * <pre>
  * /v1/…                  what the groups of endpoints answer, described by /v1/openapi.json
@@ -45,8 +48,8 @@ import org.HdrHistogram.Histogram;
  * </pre>
  */
 public final class ManagementServer implements AutoCloseable {
-    /** For load balancers and Prometheus, which are elsewhere: how the node does, and nothing that could be changed. */
-    private static final Set<String> OPEN = Set.of("/metrics", "/livez", "/readyz", "/primary");
+    /** For load balancers, which are elsewhere: how the node does, and nothing that could be changed. */
+    private static final Set<String> PROBES = Set.of("/livez", "/readyz", "/primary");
 
     private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -95,14 +98,23 @@ public final class ManagementServer implements AutoCloseable {
                                         "/v1/openapi.json",
                                         Scope.NONE,
                                         request -> new Response.Whole(200, "application/json", document, Map.of())),
-                                Endpoint.of("GET", "/v1/timings", Scope.READ, request -> Response.json(stages()))),
+                                Endpoint.of("GET", "/v1/timings", Scope.READ, request -> Response.json(stages())),
+                                Endpoint.of(
+                                        "GET",
+                                        "/metrics",
+                                        access.openMetrics() ? Scope.NONE : Scope.READ,
+                                        request -> new Response.Whole(
+                                                200,
+                                                METRICS,
+                                                metrics.get().getBytes(StandardCharsets.UTF_8),
+                                                Map.of()))),
                         groups.stream().flatMap(group -> group.endpoints().stream()))
+                .map(endpoint -> guarded(endpoint, openApi, access))
                 .toList();
         HttpHandler others = new Routes()
-                .blocking("GET", "/metrics", exchange -> JsonResponses.sendText(exchange, METRICS, metrics.get()))
                 .get("/livez", exchange -> probe(exchange, service.status().state() != NodeState.STOPPED))
-                .get("/readyz", exchange -> probe(exchange, ready(service.member(), service.status())))
-                .get("/primary", exchange -> probe(exchange, service.status().writable()))
+                .get("/readyz", exchange -> probe(exchange, ready(service.member(), service.status()) && !lockedOut()))
+                .get("/primary", exchange -> probe(exchange, service.status().writable() && !lockedOut()))
                 .otherwise(new Pages(pages))
                 .handler();
         this.endpoints = new EndpointHandler(
@@ -114,10 +126,25 @@ public final class ManagementServer implements AutoCloseable {
                         .orElse((caller, client, endpoint, request, body, refusal) -> {}),
                 others);
         CrossSiteCheck crossSite = new CrossSiteCheck(() -> service.member().host());
-        HttpHandler checked = new SourceCheck(endpoints, OPEN, access.others(), crossSite);
+        Set<String> open = new HashSet<>(PROBES);
+        if (access.openMetrics()) {
+            open.add("/metrics");
+        }
+        HttpHandler checked = new SourceCheck(endpoints, open, access.others(), crossSite);
         this.server = access.tls()
                 .map(tls -> HttpServer.start(bind, tls, checked))
                 .orElseGet(() -> HttpServer.start(bind, checked));
+    }
+
+    private static Endpoint guarded(Endpoint endpoint, ObjectNode openApi, ManagementAccess access) {
+        if (!endpoint.changes()) {
+            return endpoint;
+        }
+        OperationContract contract = new OperationContract(openApi, endpoint);
+        return endpoint.handledBy(contract.guard(access.keys()
+                .filter(keys -> contract.storesResponse())
+                .map(keys -> keys.guard(endpoint))
+                .orElse(endpoint.handler())));
     }
 
     /** Where it listens. */
@@ -146,6 +173,10 @@ public final class ManagementServer implements AutoCloseable {
     private static boolean ready(Member member, NodeStatus status) {
         boolean reads = member.kind() == NodeKind.WITNESS ? status.leader() != null : status.readable();
         return reads && (status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING);
+    }
+
+    private boolean lockedOut() {
+        return service.status().reason().contains(NodeStatus.LOCKED_OUT);
     }
 
     private void probe(HttpServerExchange exchange, boolean ok) {

@@ -17,6 +17,7 @@ import io.shareddb.api.operation.Task;
 import io.shareddb.replication.log.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -61,19 +62,33 @@ public final class OperationEndpoints implements EndpointGroup {
      * Starts something long on this node.
      *
      * @param node that it is about; null for the whole cluster
-     * @return 202 with the operation; the one that was started before with the same {@code Idempotency-Key}, if there is
-     *     one on any node
+     * @return 202 with the operation
      */
     public Response start(Request request, String kind, String title, @Nullable String node, Task task) {
-        String by = request.caller().name();
-        Optional<String> key = request.idempotencyKey();
-        Operation operation = monitor.operations().stream()
-                .filter(known -> key.isPresent()
-                        && key.get().equals(known.key())
-                        && known.kind().equals(kind)
-                        && known.by().equals(by))
-                .findFirst()
-                .orElseGet(() -> own.start(new OperationRegistry.Order(kind, title, node, by, key), task));
+        return started(own.start(
+                new OperationRegistry.Order(kind, title, node, request.caller().name(), request.idempotencyKey()),
+                task));
+    }
+
+    /**
+     * 202 with the operation that any node has started for the request's {@code Idempotency-Key}; empty if none has.
+     *
+     * @throws ProblemException if that operation is of another {@code kind} or about another {@code node}
+     */
+    public Optional<Response> repeated(Request request, String kind, @Nullable String node) {
+        Optional<Operation> before = request.idempotencyKey().flatMap(key -> monitor.operations().stream()
+                .filter(known -> key.equals(known.key())
+                        && known.by().equals(request.caller().name()))
+                .findFirst());
+        if (before.isPresent()
+                && !(before.get().kind().equals(kind)
+                        && Objects.equals(before.get().node(), node))) {
+            throw new ProblemException(Problem.keyReused());
+        }
+        return before.map(OperationEndpoints::started);
+    }
+
+    private static Response started(Operation operation) {
         return Response.json(202, Map.of("operation", operation));
     }
 
@@ -95,8 +110,7 @@ public final class OperationEndpoints implements EndpointGroup {
             for (CompletableFuture<ForwardedResponse> answer : answers) {
                 Optional<ForwardedResponse> said = await(answer);
                 if (said.isPresent() && said.get().status() != 404) {
-                    ForwardedResponse other = said.get();
-                    return new Response.Whole(other.status(), other.mediaType(), other.body(), other.headers());
+                    return said.get().whole();
                 }
             }
             Optional<Operation> heard = monitor.operations().stream()

@@ -1,5 +1,6 @@
 package io.shareddb.api.management;
 
+import io.shareddb.api.endpoint.Preview;
 import io.shareddb.api.monitoring.ClusterView;
 import io.shareddb.api.monitoring.NodeView;
 import io.shareddb.cluster.peer.PeerReport;

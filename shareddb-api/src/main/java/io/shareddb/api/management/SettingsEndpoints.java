@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
 import io.shareddb.api.endpoint.Place;
+import io.shareddb.api.endpoint.Preview;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;

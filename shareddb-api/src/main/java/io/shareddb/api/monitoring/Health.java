@@ -2,6 +2,7 @@ package io.shareddb.api.monitoring;
 
 import io.shareddb.api.monitoring.ClusterView.Quorum;
 import io.shareddb.cluster.peer.DiskLevel;
+import io.shareddb.cluster.peer.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +31,13 @@ public record Health(String level, String sentence, String advice) {
             sentence += leader == null ? "; there is no leader" : "; " + leader + " is taking over";
         }
         sentence += remarks.isEmpty() ? "" : "; " + String.join("; ", remarks);
+        if (nodes.stream()
+                .anyMatch(node -> node.role().equals("leader") && node.reason().contains(NodeStatus.LOCKED_OUT))) {
+            return new Health(
+                    "error",
+                    sentence + "; " + NodeStatus.LOCKED_OUT,
+                    "Run shareddb reset-password on the machine of a node.");
+        }
         String level = writes ? remarks.isEmpty() ? "ok" : "warn" : "error";
         return new Health(level, sentence, advice(writes, quorum));
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.endpoint.Caller;
 import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
+import io.shareddb.api.endpoint.Preview;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
@@ -86,15 +87,25 @@ public final class SecretEndpoints implements EndpointGroup {
             throw new ProblemException(
                     Problem.badRequest("value (expected: a string of at most " + MAX_CHARACTERS + " characters)"));
         }
+        if (request.dryRun()) {
+            return Preview.allowing("The secret " + name + (exists(name) ? " gets a new version." : " is created."));
+        }
         int version = secrets.put(name, value.textValue(), request.caller().name());
         return Response.json(Map.of("name", name, "version", version));
     }
 
     private Response delete(Request request) {
         String name = name(request);
-        if (!secrets.delete(name)) {
+        boolean found = request.dryRun() ? exists(name) : secrets.delete(name);
+        if (!found) {
             throw missing(name);
         }
-        return Response.nothing();
+        return request.dryRun()
+                ? Preview.allowing("All versions of the secret " + name + " are deleted.")
+                : Response.nothing();
+    }
+
+    private boolean exists(String name) {
+        return secrets.list().stream().anyMatch(secret -> secret.name().equals(name));
     }
 }

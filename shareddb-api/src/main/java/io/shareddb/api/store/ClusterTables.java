@@ -7,6 +7,7 @@ import io.shareddb.api.endpoint.Scope;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -46,7 +47,12 @@ public final class ClusterTables implements AutoCloseable {
             "CREATE TABLE IF NOT EXISTS shareddb.audit (number BIGINT NOT NULL PRIMARY KEY," + " entry MEDIUMTEXT"
                     + TEXT + " NOT NULL, hash CHAR(64)" + TEXT + " NOT NULL) ENGINE=InnoDB",
             "CREATE TABLE IF NOT EXISTS shareddb.audit_head (id INT NOT NULL PRIMARY KEY, number BIGINT NOT NULL,"
-                    + " hash CHAR(64)" + TEXT + " NOT NULL, seal VARBINARY(200) NOT NULL) ENGINE=InnoDB");
+                    + " hash CHAR(64)" + TEXT + " NOT NULL, seal VARBINARY(200) NOT NULL) ENGINE=InnoDB",
+            "CREATE TABLE IF NOT EXISTS shareddb.requests (id CHAR(64)" + TEXT + " NOT NULL PRIMARY KEY,"
+                    + " sealed MEDIUMBLOB NOT NULL, expires_millis BIGINT NOT NULL, KEY (expires_millis))"
+                    + " ENGINE=InnoDB",
+            "CREATE TABLE IF NOT EXISTS shareddb.logouts (id VARCHAR(40)" + TEXT + " NOT NULL PRIMARY KEY,"
+                    + " expires_millis BIGINT NOT NULL) ENGINE=InnoDB");
 
     private static final int OPTION_PREVENTS = 1290;
 
@@ -114,8 +120,13 @@ public final class ClusterTables implements AutoCloseable {
                 throw unavailable(e);
             }
         }
+        return readLocally(empty, work); // there is no leader: what this node has is better than nothing
+    }
+
+    /** The same as {@link #read}, from what this node has: it waits neither for replication nor for a leader. */
+    public <T> T readLocally(T empty, Work<T> work) {
         try {
-            return read(READING_ANY, empty, work); // there is no leader: what this node has is better than nothing
+            return read(READING_ANY, empty, work);
         } catch (SQLException e) {
             throw unavailable(e);
         }
@@ -159,6 +170,16 @@ public final class ClusterTables implements AutoCloseable {
                     create();
                 }
             }
+        }
+    }
+
+    /** Executes {@code sql} with {@code values} for its question marks; returns the number of affected rows. */
+    public static int update(Connection connection, String sql, Object... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < values.length; i++) {
+                statement.setObject(i + 1, values[i]);
+            }
+            return statement.executeUpdate();
         }
     }
 

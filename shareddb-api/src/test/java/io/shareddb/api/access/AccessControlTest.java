@@ -47,11 +47,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Two nodes of a cluster, whose database knows {@code root} and {@code app}, both with the password {@code right}. */
 class AccessControlTest {
     private final Sealer sealer = new Sealer(List.of(new byte[32]));
-    private final ApiTokens tokens = new ApiTokens(
-            new ClusterTables((caller, options) -> {
-                throw new SQLException("there is no such database", "42000", 1049);
-            }),
-            Clock.systemUTC());
+    private final ClusterTables tables = new ClusterTables((caller, options) -> {
+        throw new SQLException("there is no such database", "42000", 1049);
+    });
+    private final ApiTokens tokens = new ApiTokens(tables, Clock.systemUTC());
     private final List<String> changes = new CopyOnWriteArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Node> nodes = new ArrayList<>();
@@ -72,7 +71,7 @@ class AccessControlTest {
             this.number = number;
             int port = freePort();
             LocalToken token = LocalToken.make(directory.resolve(number + " token"), port);
-            AccessControl access = new AccessControl(token, tokens, sealer, AccessControlTest.this::check);
+            AccessControl access = new AccessControl(token, tokens, sealer, tables, AccessControlTest.this::check);
             List<Endpoint> endpoints = new ArrayList<>(new LoginEndpoints(access, this).endpoints());
             endpoints.add(Endpoint.of(
                     "GET",

@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,10 @@ class EndpointHandlerTest {
 
     @BeforeEach
     void start() {
+        start(LIMIT);
+    }
+
+    private void start(Duration bodyTime) {
         Endpoint count = Endpoint.of(
                 "POST",
                 "/v1/count",
@@ -39,7 +44,7 @@ class EndpointHandlerTest {
                 new Alone(),
                 (caller, client, endpoint, request, body, refusal) -> {},
                 exchange -> exchange.setStatusCode(404),
-                LIMIT);
+                bodyTime);
         server = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), handler);
     }
 
@@ -92,6 +97,34 @@ class EndpointHandlerTest {
     void headerCannotBeSmuggledInAnother() throws Exception {
         try (Socket smuggler = send("Content-Length: 5\r\nTransfer-Encoding: chunked\r\n", 5)) {
             assertThat(firstLine(smuggler)).doesNotContain(" 200 ");
+        }
+    }
+
+    @Test
+    void slowBodiesOccupyNoThreads() throws Exception {
+        server.close();
+        start(Duration.ofMinutes(1));
+        List<Socket> slow = new ArrayList<>();
+        try {
+            for (int i = 0; i < 50; i++) {
+                slow.add(send("Content-Length: 1000\r\n", 10));
+            }
+            try (Socket quick = send("Content-Length: 10\r\n", 10)) {
+                assertThat(firstLine(quick)).isEqualTo("HTTP/1.1 200 OK");
+            }
+        } finally {
+            for (Socket socket : slow) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void bodiesThatNeverArriveGiveTheirMemoryBack() throws Exception {
+        for (int i = 0; i < 10; i++) {
+            try (Socket slow = send("Content-Length: 1000000\r\n", 10)) {
+                assertThat(firstLine(slow)).isEmpty();
+            }
         }
     }
 

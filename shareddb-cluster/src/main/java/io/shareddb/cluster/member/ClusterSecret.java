@@ -24,7 +24,8 @@ public final class ClusterSecret {
         PEER_LOGIN("peer login"),
         BROWSER_SESSIONS("browser sessions"),
         SECRET_STORE("secret store"),
-        AUDIT_LOG("audit log");
+        AUDIT_LOG("audit log"),
+        IDEMPOTENCY_KEYS("idempotency keys");
 
         private final String label;
 

@@ -35,6 +35,9 @@ public record NodeStatus(
         @Nullable EngineSummary engine,
         @Nullable DiskStatus disk,
         @Nullable Double copyPercent) {
+    /** Stands in the reason while no account is left with which a client could log in. */
+    public static final String LOCKED_OUT = "no client can log in";
+
     /**
      * A node without an engine, or one whose engine has not started; what it has of the history is all that it knows.
      */

@@ -1,6 +1,7 @@
 package io.shareddb.server.accounts;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.sql.AccountReader;
 import java.sql.Connection;
@@ -82,7 +83,7 @@ public final class LoginCheck implements AutoCloseable {
         try (Connection connection = source.administration().getConnection()) {
             prepare(connection, source);
             if (!AccountReader.any(connection, this::isUsable)) {
-                return Optional.of("no client can log in: no account has a password that can be checked" + REMEDY);
+                return Optional.of(NodeStatus.LOCKED_OUT + ": no account has a password that can be checked" + REMEDY);
             }
             return !remoteClients.getAsBoolean()
                             || AccountReader.any(

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param leaderWait how long a statement waits for a leader
  * @param tls with clients
  * @param secretsByAddress clients in {@code whitelist} read secrets without a login
+ * @param metricsLogin {@code /metrics} needs a login
  */
 public record AccessConfig(
         String user,
@@ -33,7 +34,8 @@ public record AccessConfig(
         boolean staleReads,
         Duration leaderWait,
         TlsConfig tls,
-        boolean secretsByAddress) {
+        boolean secretsByAddress,
+        boolean metricsLogin) {
     public AccessConfig {
         whitelist = List.copyOf(whitelist);
     }
@@ -51,6 +53,7 @@ public record AccessConfig(
                 staleReads,
                 leaderWait,
                 tls,
-                secretsByAddress);
+                secretsByAddress,
+                metricsLogin);
     }
 }

@@ -176,7 +176,8 @@ final class NodeConfigReader {
                 reader.text(Setting.STALE_READS, STALE_READS, "refuse or allow").equals("allow"),
                 reader.duration(Setting.LEADER_WAIT, Duration.ZERO, Duration.ofMinutes(10)),
                 tls(reader),
-                reader.flag(Setting.SECRETS_BY_ADDRESS));
+                reader.flag(Setting.SECRETS_BY_ADDRESS),
+                reader.flag(Setting.METRICS_LOGIN));
     }
 
     private static TlsConfig tls(SettingReader reader) {

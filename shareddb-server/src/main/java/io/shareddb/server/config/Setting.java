@@ -83,6 +83,7 @@ public enum Setting {
                     + " metrics alone"),
     SECRETS_BY_ADDRESS(
             "false", "whether clients in WHITELIST read secrets without a login; default: only those with a token"),
+    METRICS_LOGIN("false", "whether /metrics needs a login or a token; default: it answers everybody"),
     READ_CONSISTENCY(
             "node",
             "what reads on followers must see: eventual (what is there), session (own writes), node (all that the node has acknowledged) or strong (everything)"),

@@ -1,6 +1,7 @@
 package io.shareddb.server.launcher;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.server.launcher.ClusterPlan.NodePlan;
 import io.shareddb.server.launcher.terminal.CommandException;
 import io.shareddb.server.launcher.terminal.ExitCodes;
@@ -56,9 +57,13 @@ final class StartProgress {
         Optional<JsonNode> view = Optional.empty();
         for (NodePlan node : nodes) {
             Optional<JsonNode> seen = probe.cluster(node.url());
-            boolean ready = seen.isPresent() && probe.answers(node.url(), "/readyz");
+            // Only a running cluster can reset a password, so one that locks its clients out has started, too.
+            boolean lockedOut = seen.filter(
+                            cluster -> cluster.at("/health/sentence").asText().contains(NodeStatus.LOCKED_OUT))
+                    .isPresent();
+            boolean ready = lockedOut || (seen.isPresent() && probe.answers(node.url(), "/readyz"));
             allReady &= ready;
-            leader |= ready && probe.answers(node.url(), "/primary");
+            leader |= lockedOut || (ready && probe.answers(node.url(), "/primary"));
             show(node, seen, ready);
             view = seen.isPresent() ? seen : view;
         }

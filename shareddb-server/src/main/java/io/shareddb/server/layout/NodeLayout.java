@@ -21,6 +21,7 @@ import java.nio.file.Path;
  * disk.probe     a line that is written once a second, to see whether that can be done
  * settings.json  settings that were changed while nodes ran
  * events.jsonl   what happened in the cluster lately, one JSON object per line
+ * audit.spool    audit entries that the database does not have yet
  * client.crt     the certificate that clients see, when nobody gave one; PEM
  * client.key     its private key, for the operator's user alone
  * api.token      what proves to the management API that a client may read this directory, for the operator's user alone
@@ -87,6 +88,10 @@ public record NodeLayout(Path directory) {
 
     public Path events() {
         return directory.resolve("events.jsonl");
+    }
+
+    public Path auditSpool() {
+        return directory.resolve("audit.spool");
     }
 
     public Path clientCertificate() {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /** Checks accounts by logging in with them at this node's MySQL endpoint, so that its rules hold. Thread-safe. */
 public final class EndpointAccounts implements DatabaseAccounts {
@@ -26,9 +27,17 @@ public final class EndpointAccounts implements DatabaseAccounts {
             new SqlConnections.Options("", false, "eventual", Duration.ofSeconds(10));
 
     private final SqlConnections connections;
+    private final LongSupplier accountsSeq;
 
-    public EndpointAccounts(SqlConnections connections) {
+    /** @param accountsSeq the last change of accounts in the history */
+    public EndpointAccounts(SqlConnections connections, LongSupplier accountsSeq) {
         this.connections = connections;
+        this.accountsSeq = accountsSeq;
+    }
+
+    @Override
+    public long version() {
+        return accountsSeq.getAsLong();
     }
 
     @Override

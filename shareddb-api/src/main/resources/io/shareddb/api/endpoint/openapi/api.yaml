@@ -22,12 +22,52 @@ paths:
       operationId: getTimings
       responses:
         "200": {description: By stage, content: {application/json: {schema: {type: object}}}}
+  /metrics:
+    get:
+      summary: This node's metrics for Prometheus
+      description: Needs a login only with METRICS_LOGIN.
+      operationId: getPrometheusMetrics
+      security: []
+      responses:
+        "200": {description: The text format of Prometheus, content: {text/plain: {schema: {type: string}}}}
+  /livez:
+    get:
+      summary: Whether this node runs
+      operationId: probeLive
+      security: []
+      responses:
+        "200": {$ref: "#/components/responses/Probe"}
+        "503": {$ref: "#/components/responses/Probe"}
+  /readyz:
+    get:
+      summary: Whether this node serves clients
+      operationId: probeReady
+      security: []
+      responses:
+        "200": {$ref: "#/components/responses/Probe"}
+        "503": {$ref: "#/components/responses/Probe"}
+  /primary:
+    get:
+      summary: Whether this node takes writes
+      operationId: probePrimary
+      security: []
+      responses:
+        "200": {$ref: "#/components/responses/Probe"}
+        "503": {$ref: "#/components/responses/Probe"}
 components:
   securitySchemes:
     session: {type: apiKey, in: cookie, name: shareddb-session, description: "From POST /v1/session; changes need the header X-CSRF-Token as well."}
     password: {type: http, scheme: basic, description: A database account.}
     token: {type: http, scheme: bearer, description: An API token.}
   responses:
+    Probe:
+      description: 200 for yes, 503 for no
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [ok, state, reason]
+            properties: {ok: {type: boolean}, state: {type: string}, reason: {type: string}}
     Problem:
       description: What went wrong, and what to do about it
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}

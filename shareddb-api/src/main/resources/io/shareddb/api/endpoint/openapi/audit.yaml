@@ -21,7 +21,6 @@ paths:
                     required: [entries, intact, verifiedAt]
                     properties: {entries: {type: integer}, intact: {type: boolean}, verifiedAt: {type: string, format: date-time}}
                   items: {type: array, items: {$ref: "#/components/schemas/AuditEntry"}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/audit/export:
     get:
       summary: The whole log, for offline verification
@@ -32,7 +31,6 @@ paths:
             Oldest first, a line for each entry: SHA-256(hash before it, line feed, entry) as hex, a blank, the entry as JSON.
             The hash before the first entry is 64 zeros.
           content: {text/plain: {schema: {type: string}}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/audit/verify:
     post:
       summary: Prove that nothing was removed or altered
@@ -50,7 +48,6 @@ paths:
                   intact: {type: boolean}
                   hash: {type: string, description: Of the last entry; keep it to compare.}
                   verifiedAt: {type: string, format: date-time}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   schemas:
     AuditEntry:

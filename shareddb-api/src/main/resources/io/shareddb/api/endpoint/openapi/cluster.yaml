@@ -19,9 +19,8 @@ paths:
                 to: {type: [string, "null"], description: The node that should lead; null for the one that is best prepared.}
                 force: {type: boolean, description: Cut off what clients are at if they are at work without a break.}
       responses:
-        "200": {description: For a dry run, content: {application/json: {schema: {$ref: "#/components/schemas/Preview"}}}}
+        "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/nodes:
     get:
       summary: The nodes
@@ -48,9 +47,8 @@ paths:
               required: [address]
               properties: {address: {type: string, description: "host or host:port of its cluster API (7071)"}}
       responses:
-        "200": {description: For a dry run, content: {application/json: {schema: {$ref: "#/components/schemas/Preview"}}}}
+        "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/nodes/{node}:
     parameters: [{$ref: "#/components/parameters/Node"}]
     get:
@@ -78,7 +76,6 @@ paths:
                             value: {type: string}
                             others: {type: [string, "null"], description: Other values and where they are.}
                       missing: {type: array, items: {type: string}, description: Nodes that did not answer.}
-        default: {$ref: "#/components/responses/Problem"}
     delete:
       summary: A node is no member any more, whether it runs or not
       operationId: removeNode
@@ -87,9 +84,8 @@ paths:
         - {$ref: "#/components/parameters/IdempotencyKey"}
         - {name: force, in: query, description: Also if too few of the others live to go on without it., schema: {type: boolean}}
       responses:
-        "200": {description: For a dry run, content: {application/json: {schema: {$ref: "#/components/schemas/Preview"}}}}
+        "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/nodes/{node}/details:
     parameters: [{$ref: "#/components/parameters/Node"}]
     get:
@@ -106,7 +102,6 @@ paths:
                 properties:
                   stages: {type: array, items: {$ref: "#/components/schemas/Stage"}}
                   variables: {type: object, additionalProperties: {type: string}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/nodes/{node}/drain:
     parameters: [{$ref: "#/components/parameters/Node"}]
     post:
@@ -114,9 +109,8 @@ paths:
       operationId: drainNode
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
-        "200": {description: For a dry run, content: {application/json: {schema: {$ref: "#/components/schemas/Preview"}}}}
+        "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/nodes/{node}/reseed:
     parameters: [{$ref: "#/components/parameters/Node"}]
     post:
@@ -124,9 +118,8 @@ paths:
       operationId: reseedNode
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
-        "200": {description: For a dry run, content: {application/json: {schema: {$ref: "#/components/schemas/Preview"}}}}
+        "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/nodes/{node}/resume:
     parameters: [{$ref: "#/components/parameters/Node"}]
     post:
@@ -139,7 +132,6 @@ paths:
           content:
             application/json:
               schema: {oneOf: [{$ref: "#/components/schemas/Node"}, {$ref: "#/components/schemas/Preview"}]}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   parameters:
     Node: {name: node, in: path, required: true, description: Its id or member id., schema: {type: string}}

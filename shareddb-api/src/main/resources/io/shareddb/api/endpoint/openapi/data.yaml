@@ -32,7 +32,7 @@ paths:
     post:
       summary: Inserts a row
       operationId: insertRow
-      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}]
+      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         required: true
         content: {application/json: {schema: {type: object, properties: {values: {$ref: "#/components/schemas/RowValues"}}}}}
@@ -76,6 +76,7 @@ paths:
         is not complete.
       operationId: query
       parameters:
+        - {$ref: "#/components/parameters/IdempotencyKey"}
         - {name: formulas, in: query, description: "In CSV, text that spreadsheets would take for a formula stays as it is. Without it, an apostrophe is put in front.", schema: {type: boolean, default: false}}
       requestBody:
         required: true
@@ -103,7 +104,6 @@ components:
       description: >-
         Decimals, dates, times and integers beyond 2^53 are strings. Binary values are base64, as the column's type says.
         Text that is no valid UTF-8 comes as {"base64": "…"}, and any value may be given so.
-      type: [string, number, boolean, "null", object]
     RowValues: {type: object, additionalProperties: {$ref: "#/components/schemas/Value"}}
     Column:
       type: object
@@ -213,7 +213,6 @@ components:
         sql: {type: string, example: "SELECT id, name FROM customers WHERE city = :city"}
         parameters:
           description: "By name for :name, or in order for ?. An array instead of a value makes a list, for IN (:ids)."
-          type: [object, array, "null"]
         database: {type: [string, "null"], description: The default one}
         consistency: {enum: [eventual, session, node, strong, "", null]}
         write: {type: boolean, default: false}

@@ -7,7 +7,6 @@ paths:
       parameters: [{name: node, in: path, required: true, schema: {type: string}, description: Its id or name.}]
       responses:
         "200": {description: Texts by file name, content: {application/json: {schema: {$ref: "#/components/schemas/Diagnostics"}}}}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   schemas:
     Diagnostics:

@@ -14,7 +14,6 @@ paths:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
       responses:
         "200": {description: One page, content: {application/json: {schema: {$ref: "#/components/schemas/TransactionPage"}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/transactions/histogram:
     get:
       summary: How much happened over time, in 120 equal parts
@@ -26,7 +25,6 @@ paths:
         - {$ref: "#/components/parameters/HistoryTable"}
       responses:
         "200": {description: "Numbers of transactions and rows; estimated where there were very many", content: {application/json: {schema: {$ref: "#/components/schemas/TransactionHistogram"}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/transactions/{seq}:
     get:
       summary: One transaction with its rows before and after
@@ -37,14 +35,14 @@ paths:
         - {name: limit, in: query, description: Rows to show at most., schema: {type: integer, minimum: 0, maximum: 10000, default: 200}}
       responses:
         "200": {description: The transaction, content: {application/json: {schema: {$ref: "#/components/schemas/Transaction"}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/transactions/{seq}/revert:
     post:
       summary: Takes one transaction back by a new one with the opposite changes
       operationId: revertTransaction
       parameters:
         - {$ref: "#/components/parameters/TransactionSeq"}
-        - {name: dryRun, in: query, description: Says what would happen and changes nothing., schema: {type: boolean}}
+        - {$ref: "#/components/parameters/DryRun"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
       requestBody:
         content:
           application/json:
@@ -54,7 +52,6 @@ paths:
                 onConflict: {enum: [refuse, keep, overwrite], default: refuse, description: What becomes of rows that have changed since.}
       responses:
         "200": {description: "What was reverted, or would be", content: {application/json: {schema: {$ref: "#/components/schemas/Reversal"}}}}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   parameters:
     TransactionSeq: {name: seq, in: path, required: true, schema: {$ref: "#/components/schemas/Seq"}}

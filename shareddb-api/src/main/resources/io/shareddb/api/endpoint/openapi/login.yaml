@@ -5,7 +5,6 @@ paths:
       operationId: getIdentity
       responses:
         "200": {description: The caller, content: {application/json: {schema: {$ref: "#/components/schemas/Identity"}}}}
-        default: {$ref: "#/components/responses/Problem"}
     post:
       summary: Log in with a database account
       description: >-
@@ -23,16 +22,14 @@ paths:
               properties: {user: {type: string}, password: {type: string, format: password}}
       responses:
         "200": {description: Logged in, content: {application/json: {schema: {$ref: "#/components/schemas/Identity"}}}}
-        default: {$ref: "#/components/responses/Problem"}
     delete:
       summary: Log out, on all nodes
       operationId: logout
       security: []
       parameters:
-        - {name: id, in: query, schema: {type: string}, description: Nodes tell each other with it which session has ended.}
+        - {name: cookie, in: query, schema: {type: string}, description: Nodes tell each other with it which session has ended.}
       responses:
         "204": {description: Logged out}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   schemas:
     Identity:

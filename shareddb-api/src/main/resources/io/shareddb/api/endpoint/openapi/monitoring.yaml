@@ -21,7 +21,6 @@ paths:
                 required: [items]
                 properties: {items: {type: array, items: {$ref: "#/components/schemas/Event"}}}
             text/event-stream: {schema: {type: string}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/metrics:
     get:
       summary: Figures of the last hours, for charts
@@ -49,7 +48,6 @@ paths:
                       type: object
                       required: [at, text]
                       properties: {at: {type: integer}, text: {type: string}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/nodes/{node}/report:
     get:
       summary: What only this node knows, as the other nodes ask for it once a second
@@ -70,7 +68,6 @@ paths:
                   leadership: {type: [object, "null"]}
                   events: {type: array, items: {$ref: "#/components/schemas/Event"}}
                   operations: {type: array, items: {$ref: "#/components/schemas/Operation"}}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   schemas:
     Event:

@@ -21,15 +21,16 @@ paths:
       operationId: getOperation
       responses:
         "200": {description: The operation, content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}}
-        default: {$ref: "#/components/responses/Problem"}
     delete:
       summary: Cancel an operation; one that has ended stays as it is
       operationId: cancelOperation
       responses:
         "200": {description: The operation, content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   responses:
+    Previewed:
+      description: For a dry run, what would happen
+      content: {application/json: {schema: {$ref: "#/components/schemas/Preview"}}}
     Started:
       description: It runs; ask for it by its id, or listen to /v1/events
       content:
@@ -43,7 +44,7 @@ components:
     IdempotencyKey:
       name: Idempotency-Key
       in: header
-      description: The same key from the same caller gets the operation that was started with it before.
+      description: The same key from the same caller gets the first answer again, and nothing happens twice.
       schema: {type: string}
   schemas:
     Operation:

@@ -18,7 +18,6 @@ paths:
                   masterIP: {type: string}
                   taskStatus: {type: integer}
                   clusterStatus: {type: array, items: {$ref: "#/components/schemas/OriginalNode"}}
-        default: {$ref: "#/components/responses/Problem"}
   /nodelist:
     get:
       deprecated: true
@@ -26,7 +25,6 @@ paths:
       operationId: originalNodes
       responses:
         "200": {description: All nodes, content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/OriginalNode"}}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /getLogDateRange:
     get:
       deprecated: true
@@ -34,7 +32,6 @@ paths:
       operationId: originalLogDates
       responses:
         "200": {description: Milliseconds since 1970; empty if the log holds nothing, content: {application/json: {schema: {type: object, properties: {min_timestamp: {type: integer}, max_timestamp: {type: integer}}}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /getLogsByTime:
     get:
       deprecated: true
@@ -47,7 +44,6 @@ paths:
         "200":
           description: "10,000 at most. What they did is told by kinds of statements and tables: the log holds rows."
           content: {application/json: {schema: {type: array, items: {type: object, required: [seq, query, timestamp], properties: {seq: {type: integer}, query: {type: string}, timestamp: {type: integer}}}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /isloggedin:
     get:
       deprecated: true
@@ -55,15 +51,14 @@ paths:
       operationId: originalIsLoggedIn
       responses:
         "200": {description: "OK", content: {text/plain: {schema: {type: string}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /logout:
     get:
       deprecated: true
       summary: Log out; use DELETE /v1/session
       operationId: originalLogout
+      security: []
       responses:
         "204": {description: Done}
-        default: {$ref: "#/components/responses/Problem"}
   /secret/{key}:
     get:
       deprecated: true
@@ -72,7 +67,6 @@ paths:
       parameters: [{$ref: "#/components/parameters/originalKey"}]
       responses:
         "200": {description: The value, content: {text/plain: {schema: {type: string}}}}
-        default: {$ref: "#/components/responses/Problem"}
     post:
       deprecated: true
       summary: Store a secret; use PUT /v1/secrets/{name}
@@ -81,7 +75,6 @@ paths:
       requestBody: {content: {application/json: {schema: {type: object, required: [value], properties: {value: {type: string}}}}}}
       responses:
         "200": {description: Its version, content: {application/json: {schema: {type: object}}}}
-        default: {$ref: "#/components/responses/Problem"}
     delete:
       deprecated: true
       summary: Delete a secret; use DELETE /v1/secrets/{name}
@@ -89,7 +82,6 @@ paths:
       parameters: [{$ref: "#/components/parameters/originalKey"}]
       responses:
         "204": {description: It is deleted}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   parameters:
     originalKey: {name: key, in: path, required: true, schema: {type: string}}

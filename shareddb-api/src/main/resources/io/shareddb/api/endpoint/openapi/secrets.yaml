@@ -12,7 +12,6 @@ paths:
                 type: object
                 required: [items]
                 properties: {items: {type: array, items: {$ref: "#/components/schemas/Secret"}}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/secrets/{name}:
     get:
       summary: Read a secret
@@ -35,12 +34,11 @@ paths:
                   value: {type: string}
                   changedAt: {type: string, format: date-time}
                   changedBy: {type: string}
-        default: {$ref: "#/components/responses/Problem"}
     put:
       summary: Store a new version of a secret
       description: The last ten versions are kept.
       operationId: storeSecret
-      parameters: [{$ref: "#/components/parameters/SecretName"}]
+      parameters: [{$ref: "#/components/parameters/SecretName"}, {$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         required: true
         content:
@@ -48,18 +46,20 @@ paths:
             schema: {type: object, required: [value], properties: {value: {type: string, maxLength: 65536}}}
       responses:
         "200":
-          description: Stored
+          description: Stored; for a dry run, what would happen
           content:
             application/json:
-              schema: {type: object, required: [name, version], properties: {name: {type: string}, version: {type: integer}}}
-        default: {$ref: "#/components/responses/Problem"}
+              schema:
+                oneOf:
+                  - {type: object, required: [name, version], properties: {name: {type: string}, version: {type: integer}}}
+                  - {$ref: "#/components/schemas/Preview"}
     delete:
       summary: Delete a secret with all its versions
       operationId: deleteSecret
-      parameters: [{$ref: "#/components/parameters/SecretName"}]
+      parameters: [{$ref: "#/components/parameters/SecretName"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
+        "200": {$ref: "#/components/responses/Previewed"}
         "204": {description: Deleted}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   parameters:
     SecretName: {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._/-]{0,199}$"}}

@@ -6,23 +6,22 @@ paths:
       operationId: getSessions
       responses:
         "200": {description: By id, content: {application/json: {schema: {$ref: "#/components/schemas/Sessions"}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/sessions/{id}:
     delete:
       summary: End a session, as KILL does
       operationId: killSession
-      parameters: [{$ref: "#/components/parameters/sessionId"}]
+      parameters: [{$ref: "#/components/parameters/sessionId"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
+        "200": {$ref: "#/components/responses/Previewed"}
         "204": {description: It is ended}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/sessions/{id}/query:
     delete:
       summary: End the statement that a session executes, as KILL QUERY does
       operationId: killQuery
-      parameters: [{$ref: "#/components/parameters/sessionId"}]
+      parameters: [{$ref: "#/components/parameters/sessionId"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
+        "200": {$ref: "#/components/responses/Previewed"}
         "204": {description: "It is ended, or the session had none"}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/nodes/{node}/sessions:
     get:
       summary: Sessions of one node's proxy
@@ -47,7 +46,6 @@ paths:
                         session: {$ref: "#/components/schemas/Session"}
                         peer: {type: boolean, description: It is another node's.}
                         worksAs: {type: [string, "null"], description: The session that its node has at the leader for it.}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/nodes/{node}/sessions/{id}:
     delete:
       summary: End a session of one node
@@ -55,7 +53,6 @@ paths:
       parameters: [{$ref: "#/components/parameters/sessionNode"}, {$ref: "#/components/parameters/sessionId"}]
       responses:
         "204": {description: It is ended}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/nodes/{node}/sessions/{id}/query:
     delete:
       summary: End the statement of a session of one node
@@ -63,7 +60,6 @@ paths:
       parameters: [{$ref: "#/components/parameters/sessionNode"}, {$ref: "#/components/parameters/sessionId"}]
       responses:
         "204": {description: "It is ended, or the session had none"}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   parameters:
     sessionId: {name: id, in: path, required: true, schema: {type: string, pattern: "^[0-9]+$"}}

@@ -23,7 +23,6 @@ paths:
                         name: {type: string}
                         settings: {type: array, items: {$ref: "#/components/schemas/Setting"}}
                   missing: {type: array, items: {type: string}, description: Nodes that did not answer.}
-        default: {$ref: "#/components/responses/Problem"}
     patch:
       summary: Change settings on all nodes, at once and for good
       operationId: changeConfig
@@ -34,7 +33,7 @@ paths:
             schema:
               type: object
               description: Values by name; null goes back to what each node was started with.
-              additionalProperties: {type: [string, number, boolean, "null"]}
+              additionalProperties: {type: [string, "null"]}
       responses:
         "200":
           description: Done; for a dry run, what would happen
@@ -48,7 +47,6 @@ paths:
                     properties:
                       changed: {type: object, additionalProperties: {type: string}, description: All settings that differ from what nodes were started with.}
                       missing: {type: array, items: {type: string}, description: Nodes that get it when they are back.}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/access:
     get:
       summary: Who may connect, and the certificates
@@ -88,7 +86,6 @@ paths:
                 type: object
                 required: [rule, ports]
                 properties: {rule: {type: [string, "null"]}, ports: {type: array, items: {type: string}}}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   schemas:
     Setting:

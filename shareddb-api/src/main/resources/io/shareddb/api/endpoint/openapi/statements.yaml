@@ -7,7 +7,6 @@ paths:
       parameters: [{$ref: "#/components/parameters/statementRange"}]
       responses:
         "200": {description: Those that took the most time first, content: {application/json: {schema: {$ref: "#/components/schemas/Statements"}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/statements/slow:
     get:
       summary: Single statements that took 100 ms or more
@@ -16,7 +15,6 @@ paths:
       parameters: [{$ref: "#/components/parameters/statementRange"}]
       responses:
         "200": {description: The last one first, content: {application/json: {schema: {$ref: "#/components/schemas/SlowStatements"}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/nodes/{node}/statements:
     get:
       summary: What one node has counted
@@ -25,7 +23,6 @@ paths:
       parameters: [{$ref: "#/components/parameters/statementNode"}, {$ref: "#/components/parameters/statementRange"}]
       responses:
         "200": {description: In no order, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object}}}}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/nodes/{node}/statements/slow:
     get:
       summary: Slow statements of one node
@@ -34,7 +31,6 @@ paths:
       parameters: [{$ref: "#/components/parameters/statementNode"}, {$ref: "#/components/parameters/statementRange"}]
       responses:
         "200": {description: The last one first, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object}}}}}}}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   parameters:
     statementNode: {name: node, in: path, required: true, description: Id or name of the node., schema: {type: string}}

@@ -12,11 +12,11 @@ paths:
                 type: object
                 required: [items]
                 properties: {items: {type: array, items: {$ref: "#/components/schemas/Token"}}}
-        default: {$ref: "#/components/responses/Problem"}
     post:
       summary: Create a token
       description: The answer is the only time that the token is shown.
       operationId: createToken
+      parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         required: true
         content:
@@ -29,6 +29,7 @@ paths:
                 scope: {$ref: "#/components/schemas/TokenScope"}
                 days: {type: [integer, "null"], minimum: 1, maximum: 3650, description: "How long it holds; null: until it is revoked."}
       responses:
+        "200": {$ref: "#/components/responses/Previewed"}
         "201":
           description: The token
           content:
@@ -42,7 +43,6 @@ paths:
                   scope: {$ref: "#/components/schemas/TokenScope"}
                   expiresAt: {type: [string, "null"], format: date-time}
                   token: {type: string, description: "Sent as Authorization: Bearer TOKEN."}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/tokens/{token}:
     delete:
       summary: Revoke a token
@@ -50,9 +50,10 @@ paths:
       operationId: revokeToken
       parameters:
         - {name: token, in: path, required: true, schema: {type: string}, description: Its id.}
+        - {$ref: "#/components/parameters/DryRun"}
       responses:
+        "200": {$ref: "#/components/responses/Previewed"}
         "204": {description: Revoked}
-        default: {$ref: "#/components/responses/Problem"}
 components:
   schemas:
     TokenScope: {type: string, enum: [secrets, read, write, operate, admin], default: read}

@@ -103,7 +103,7 @@ final class SecretCommand extends ClusterCommand {
 
     /** {@code shareddb secret delete}. */
     @Command(name = "delete", description = "Forgets a secret.")
-    static final class Delete extends ClusterCommand {
+    static final class Delete extends ChangeCommand {
         @Parameters(paramLabel = "SECRET", description = "Its name.")
         private String name = "";
 
@@ -111,10 +111,18 @@ final class SecretCommand extends ClusterCommand {
         private Confirmation confirmation = new Confirmation();
 
         @Override
-        int run(ManagementClient cluster, Output output) throws InterruptedException {
+        ApiRequest request() {
+            return ApiRequest.change("DELETE", path(name), null);
+        }
+
+        @Override
+        void confirm(Output output) {
             confirmation.ask(output, "This deletes the secret " + name + " for good.");
-            output.answer(cluster.call(ApiRequest.change("DELETE", path(name), null)), name + " is deleted");
-            return ExitCodes.OK;
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return name + " is deleted";
         }
     }
 }

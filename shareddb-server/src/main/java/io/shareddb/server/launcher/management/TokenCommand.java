@@ -94,16 +94,19 @@ final class TokenCommand extends ClusterCommand {
     }
 
     /** {@code shareddb token revoke}. */
-    @Command(name = "revoke", description = "Makes a token worthless at once.")
-    static final class Revoke extends ClusterCommand {
+    @Command(name = "revoke", description = "Makes a token worthless within five seconds.")
+    static final class Revoke extends ChangeCommand {
         @Parameters(paramLabel = "ID", description = "As shareddb token shows it.")
         private String id = "";
 
         @Override
-        int run(ManagementClient cluster, Output output) throws InterruptedException {
-            JsonNode answer = cluster.call(ApiRequest.change("DELETE", "/v1/tokens/" + ApiRequest.encode(id), null));
-            output.answer(answer, id + " is revoked");
-            return ExitCodes.OK;
+        ApiRequest request() {
+            return ApiRequest.change("DELETE", "/v1/tokens/" + ApiRequest.encode(id), null);
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return id + " is revoked";
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.shareddb.api.management;
+package io.shareddb.api.endpoint;
 
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
@@ -12,12 +12,17 @@ import java.util.stream.Collectors;
  * @param allowed whether it would be tried
  * @param checks what is so now
  */
-record Preview(boolean allowed, List<Check> checks) {
+public record Preview(boolean allowed, List<Check> checks) {
     /** @param level {@code ok}, {@code warn}, or {@code error} for what stands against it */
-    record Check(String level, String text) {}
+    public record Check(String level, String text) {}
+
+    /** The answer for a change that nothing stands against; {@code effect} is a sentence. */
+    public static Response allowing(String effect) {
+        return Response.json(new Builder().ok(effect).build());
+    }
 
     /** Ends the request if something stands against the change. */
-    void require() {
+    public void require() {
         if (!allowed) {
             throw new ProblemException(Problem.conflict(checks.stream()
                     .filter(check -> check.level().equals("error"))
@@ -27,25 +32,25 @@ record Preview(boolean allowed, List<Check> checks) {
     }
 
     /** Collects checks. One thread. */
-    static final class Builder {
+    public static final class Builder {
         private final List<Check> checks = new ArrayList<>();
 
-        Builder ok(String text) {
+        public Builder ok(String text) {
             checks.add(new Check("ok", text));
             return this;
         }
 
-        Builder warn(String text) {
+        public Builder warn(String text) {
             checks.add(new Check("warn", text));
             return this;
         }
 
-        Builder error(String text) {
+        public Builder error(String text) {
             checks.add(new Check("error", text));
             return this;
         }
 
-        Preview build() {
+        public Preview build() {
             return new Preview(checks.stream().noneMatch(check -> check.level().equals("error")), List.copyOf(checks));
         }
     }

@@ -1,0 +1,94 @@
+package io.shareddb.api.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.shareddb.cluster.member.ClusterJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The entries that the database does not have yet. They are also in a file, one JSON object per line, so that they
+ * survive this process. While the file cannot be written, they wait in memory alone. Thread-safe, with one consumer.
+ */
+final class AuditSpool {
+    private static final Logger log = LoggerFactory.getLogger(AuditSpool.class);
+    private static final int MAX_ENTRIES = 10_000;
+
+    private final Path file;
+    private final List<AuditEntry> entries = new ArrayList<>(); // guarded by this, as the file is
+
+    /** Reads what an earlier process left in {@code file}. */
+    AuditSpool(Path file) throws IOException {
+        this.file = file;
+        if (Files.exists(file)) {
+            new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isEmpty())
+                    .forEach(this::restore);
+        }
+    }
+
+    private void restore(String line) {
+        try {
+            entries.add(ClusterJson.mapper().readValue(line, AuditEntry.class));
+        } catch (JsonProcessingException e) {
+            log.warn("{} has an incomplete entry, which is skipped", file);
+        }
+    }
+
+    /** Returns when {@code entry} is on disk; false if too many wait already. */
+    synchronized boolean add(AuditEntry entry) {
+        if (entries.size() >= MAX_ENTRIES) {
+            return false;
+        }
+        entries.add(entry);
+        try {
+            write(file, List.of(entry), StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            log.warn("an audit entry waits in memory alone: {}", e.toString());
+        }
+        notifyAll();
+        return true;
+    }
+
+    /** Waits for entries, and returns up to {@code limit} of the oldest. They stay until {@link #remove}. */
+    synchronized List<AuditEntry> peek(int limit) throws InterruptedException {
+        while (entries.isEmpty()) {
+            wait();
+        }
+        return List.copyOf(entries.subList(0, Math.min(limit, entries.size())));
+    }
+
+    /** Forgets the {@code count} oldest entries. */
+    synchronized void remove(int count) {
+        entries.subList(0, count).clear();
+        try {
+            Path next = file.resolveSibling(file.getFileName() + ".new");
+            write(next, entries, StandardOpenOption.TRUNCATE_EXISTING);
+            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            log.warn("audit entries may be recorded twice after a restart: {}", e.toString());
+        }
+    }
+
+    /** The line break comes first, so that a torn entry does not damage the next one. */
+    private static void write(Path to, List<AuditEntry> some, StandardOpenOption mode) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (AuditEntry entry : some) {
+            text.append('\n').append(ClusterJson.mapper().writeValueAsString(entry));
+        }
+        Files.write(
+                to,
+                text.toString().getBytes(StandardCharsets.UTF_8),
+                StandardOpenOption.CREATE,
+                mode,
+                StandardOpenOption.DSYNC);
+    }
+}

@@ -1,0 +1,184 @@
+package io.shareddb.server;
+
+import io.shareddb.api.cluster.HttpPeerClient;
+import io.shareddb.api.data.DataEndpoints;
+import io.shareddb.api.data.SqlConnections;
+import io.shareddb.api.diagnostics.DiagnosticsEndpoints;
+import io.shareddb.api.endpoint.EndpointGroup;
+import io.shareddb.api.endpoint.NodeRequests;
+import io.shareddb.api.history.HistoryEndpoints;
+import io.shareddb.api.management.ManagementServer;
+import io.shareddb.api.management.ManagementService;
+import io.shareddb.api.management.NodeDetails;
+import io.shareddb.api.management.TimingsSource;
+import io.shareddb.api.monitoring.ClusterMonitor;
+import io.shareddb.api.original.OriginalEndpoints;
+import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.peer.NodeState;
+import io.shareddb.replication.archive.LogArchive;
+import io.shareddb.replication.history.TransactionHistory;
+import io.shareddb.replication.log.NodeId;
+import io.shareddb.server.access.ClientAddresses;
+import io.shareddb.server.accounts.EngineAccounts;
+import io.shareddb.server.config.NodeConfig;
+import io.shareddb.server.layout.NodeLayout;
+import io.shareddb.server.management.Diagnostics;
+import io.shareddb.server.management.EngineVariables;
+import io.shareddb.server.management.PeerRequests;
+import io.shareddb.server.management.ProxySqlConnections;
+import io.shareddb.server.management.RuntimeSettings;
+import io.shareddb.server.proxy.MySqlProxy;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The management API of a node, put together from its features. Thread-safe.
+ *
+ * @param server listens already
+ * @param monitor is the node's to start
+ */
+record ManagementApi(ManagementServer server, ClusterMonitor monitor) {
+    private static final Duration HISTORY_PATIENCE = Duration.ofSeconds(2);
+
+    /**
+     * What the API needs of its node.
+     *
+     * @param member empty until the node has joined its cluster
+     * @param clients who may connect
+     * @param tls for {@code UI_TLS=on}
+     */
+    record Node(
+            RuntimeSettings settings,
+            ManagementService service,
+            Supplier<Optional<ClusterMember>> member,
+            MySqlProxy proxy,
+            ProxyView view,
+            HttpPeerClient peers,
+            NodeTrust trust,
+            ClientAddresses clients,
+            Optional<SSLContext> tls)
+            implements ProxySqlConnections.Naming {
+        NodeConfig config() {
+            return settings.now();
+        }
+
+        NodeLayout layout() {
+            return new NodeLayout(config().dataDirectory());
+        }
+
+        InetSocketAddress address(int port) {
+            return new InetSocketAddress(config().ports().bindAddress(), port);
+        }
+
+        List<Member> members() {
+            return member.get().map(ClusterMember::members).orElse(List.of());
+        }
+
+        Optional<LogArchive> archive() {
+            return member.get().map(ClusterMember::archive);
+        }
+
+        Optional<NodeId> leaderId() {
+            return Optional.ofNullable(service.status().leader());
+        }
+
+        String nameOf(NodeId id) {
+            return member.get()
+                    .flatMap(joined -> joined.member(id))
+                    .map(Member::name)
+                    .orElse(id.value());
+        }
+
+        @Override
+        public String own() {
+            return service.member().name();
+        }
+
+        @Override
+        public String leader() {
+            return leaderId().map(this::nameOf).orElse("");
+        }
+
+        @Override
+        public boolean leads() {
+            return service.status().state() == NodeState.LEADING;
+        }
+    }
+
+    /** @param cleanup gets what has to be closed */
+    static ManagementApi start(Node node, Cleanup cleanup) throws IOException {
+        ManagementService service = node.service();
+        MySqlProxy proxy = node.proxy();
+        NodeRequests nodes = new PeerRequests(service.member().id(), node::leaderId, node::members, node.peers());
+        ProxySqlConnections data = cleanup.add(
+                "data connections", new ProxySqlConnections(node.address(proxy.port()), proxy.apiLogin(), node));
+        TimingsSource timings = new CommitStages(
+                () -> node.member().get().flatMap(ClusterMember::captureTimings),
+                () -> node.member().get().map(ClusterMember::logTimings),
+                proxy::metrics);
+        ClusterFeatures cluster = clusterFeatures(node, nodes, timings, cleanup);
+        ApiAccess access = access(node, data, nodes, cluster.monitor(), cleanup);
+        NodeActivity activity = cleanup.add(
+                "activity", new NodeActivity(node.own(), proxy, node.view()::activity, nodes, node::nameOf));
+
+        List<EndpointGroup> features = new ArrayList<>(access.endpoints());
+        features.addAll(cluster.groups());
+        features.add(new DiagnosticsEndpoints(Diagnostics.of(node.layout(), node.config())));
+        features.add(new DataEndpoints(data));
+        features.add(new HistoryEndpoints(
+                () -> node.archive().map(archive -> new TransactionHistory(archive, HISTORY_PATIENCE)),
+                data,
+                Clock.systemUTC()));
+        features.add(activity.sessions());
+        features.add(activity.statements());
+        features.add(new OriginalEndpoints(service, new ArchivedLog(node::archive), access.endpoints()));
+
+        ManagementServer server = new ManagementServer(
+                node.address(node.config().ports().ui()),
+                access.access(),
+                service,
+                timings,
+                cleanup.add("metrics", activity.metrics(service, timings))::text,
+                ManagementApi.class.getClassLoader(),
+                nodes,
+                features);
+        return new ManagementApi(cleanup.add("management API", server), cluster.monitor());
+    }
+
+    private static ClusterFeatures clusterFeatures(
+            Node node, NodeRequests nodes, TimingsSource timings, Cleanup cleanup) {
+        EngineVariables variables =
+                new EngineVariables(() -> node.view().accounts().map(EngineAccounts.Source::administration));
+        return ClusterFeatures.of(
+                node.service(),
+                new NodeUsage(node.proxy(), node.member(), node.layout().data()),
+                nodes,
+                node.settings(),
+                () -> NodeDetails.of(timings.timings(), variables.read()),
+                node.layout(),
+                cleanup);
+    }
+
+    private static ApiAccess access(
+            Node node, SqlConnections data, NodeRequests nodes, ClusterMonitor monitor, Cleanup cleanup)
+            throws IOException {
+        return ApiAccess.of(
+                node.config(),
+                node.trust(),
+                data,
+                nodes,
+                node.clients(),
+                node.tls(),
+                () -> node.service().status().writable(),
+                () -> node.view().history().accountsSeq(),
+                monitor,
+                cleanup);
+    }
+}
