@@ -117,14 +117,14 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor) {
         ManagementService service = node.service();
         MySqlProxy proxy = node.proxy();
         NodeRequests nodes = new PeerRequests(service.member().id(), node::leaderId, node::members, node.peers());
-        ProxySqlConnections data = cleanup.add(
-                "data connections", new ProxySqlConnections(node.address(proxy.port()), proxy.apiLogin(), node));
+        SqlConnections data = connections(node, cleanup);
         TimingsSource timings = new CommitStages(
                 () -> node.member().get().flatMap(ClusterMember::captureTimings),
                 () -> node.member().get().map(ClusterMember::logTimings),
                 proxy::metrics);
         ClusterFeatures cluster = clusterFeatures(node, nodes, timings, cleanup);
-        ApiAccess access = access(node, data, nodes, cluster.monitor(), cleanup);
+        // With sessions of its own, so that long queries hold up neither logins nor the audit log.
+        ApiAccess access = access(node, connections(node, cleanup), nodes, cluster.monitor(), cleanup);
         NodeActivity activity = cleanup.add(
                 "activity", new NodeActivity(node.own(), proxy, node.view()::activity, nodes, node::nameOf));
 
@@ -150,6 +150,13 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor) {
                 nodes,
                 features);
         return new ManagementApi(cleanup.add("management API", server), cluster.monitor());
+    }
+
+    private static SqlConnections connections(Node node, Cleanup cleanup) {
+        return cleanup.add(
+                "SQL connections",
+                new ProxySqlConnections(
+                        node.address(node.proxy().port()), node.proxy().apiLogin(), node));
     }
 
     private static ClusterFeatures clusterFeatures(

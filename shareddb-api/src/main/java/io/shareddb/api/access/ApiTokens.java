@@ -40,11 +40,13 @@ public final class ApiTokens {
 
     private static final long USABLE_MILLIS = Duration.ofHours(1).toMillis();
     private static final long NOTE_USE_MILLIS = Duration.ofMinutes(10).toMillis();
+    private static final long STUCK_MILLIS = 500;
     private static final int MAX_KNOWN = 1000;
 
     private final ClusterTables tables;
     private final Clock clock;
     private final Map<String, Known> known = new ConcurrentHashMap<>(); // by hash
+    private final Map<String, Long> refreshing = new ConcurrentHashMap<>(); // since when, by hash
 
     private record Row(ApiToken token, long expiresMillis, long usedMillis) {}
 
@@ -72,13 +74,28 @@ public final class ApiTokens {
         String hash = hash(text);
         long now = clock.millis();
         Known before = known.get(hash);
-        if (before == null || now - before.sinceMillis() > FRESH_MILLIS) {
-            before = ask(hash, before, now);
+        if (before == null) {
+            before = ask(hash, null, now);
+        } else if (now - before.sinceMillis() > FRESH_MILLIS) {
+            before = refresh(hash, before, now);
         }
         return Optional.ofNullable(before)
                 .map(Known::row)
                 .filter(row -> row.expiresMillis() == 0 || row.expiresMillis() > now)
                 .map(Row::token);
+    }
+
+    /** While the database keeps one request waiting, the others go on with what is known. */
+    private @Nullable Known refresh(String hash, Known before, long now) {
+        Long began = refreshing.putIfAbsent(hash, now);
+        if (began != null && now - began > STUCK_MILLIS && now - before.sinceMillis() < USABLE_MILLIS) {
+            return before;
+        }
+        try {
+            return ask(hash, before, now);
+        } finally {
+            refreshing.remove(hash, now);
+        }
     }
 
     private @Nullable Known ask(String hash, @Nullable Known before, long now) {

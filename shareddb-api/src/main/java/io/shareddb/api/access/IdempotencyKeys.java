@@ -106,7 +106,13 @@ public final class IdempotencyKeys {
         Response response;
         try {
             response = handler.handle(request);
-        } catch (ProblemException e) { // kept as well: a procedure that fails may have committed a part
+        } catch (ProblemException e) {
+            if (e.problem().code().equals("busy")) { // nothing ran, so the same key may come again
+                tables.write(connection ->
+                        ClusterTables.update(connection, "DELETE FROM shareddb.requests WHERE id = ?", id));
+                throw e;
+            }
+            // Other errors are kept: a procedure that fails may have committed a part.
             response = new Response.Whole(
                     e.problem().status(), Problem.MEDIA_TYPE, JsonResponses.json(e.problem()), Map.of());
         }

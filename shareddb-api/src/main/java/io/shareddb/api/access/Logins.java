@@ -73,11 +73,14 @@ final class Logins {
         String name = name(login, client);
         Optional<Known> before = known(name, USABLE_NANOS);
         boolean outdated = before.isPresent() && before.get().version() != accounts.version();
-        if (before.isPresent() && !outdated && nanos.getAsLong() - before.get().nanos() < FRESH_NANOS) {
+        String key = name + " " + accounts.version();
+        if (before.isPresent()
+                && !outdated
+                && (nanos.getAsLong() - before.get().nanos() < FRESH_NANOS || underWay.containsKey(key))) {
             return before.get().scope();
         }
         try {
-            return checkOnce(name + " " + accounts.version(), login, client);
+            return checkOnce(key, login, client);
         } catch (ProblemException e) {
             if (e.problem().status() == 401) {
                 synchronized (known) {

@@ -47,7 +47,7 @@ final class Logouts {
         });
     }
 
-    /** Blocks while it asks the database: until that has answered once, and then one caller every ten seconds. */
+    /** Blocks while it asks the database: at the first call, and then one caller every ten seconds. */
     boolean contains(BrowserSession session) {
         long now = System.nanoTime();
         long last = refreshedNanos.get();
@@ -60,10 +60,11 @@ final class Logouts {
     private void refresh() {
         try {
             expiryById.putAll(tables.readLocally(Map.of(), Logouts::all));
-            loaded = true;
+
         } catch (ProblemException e) { // the pages are needed most while the database is in trouble
             log.debug("logouts cannot be read now: {}", e.getMessage());
         }
+        loaded = true;
         expiryById.values().removeIf(expires -> expires < clock.millis());
     }
 

@@ -2,7 +2,11 @@ package io.shareddb.api.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.cluster.member.ClusterJson;
+import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +23,8 @@ import org.slf4j.LoggerFactory;
  */
 final class AuditSpool {
     private static final Logger log = LoggerFactory.getLogger(AuditSpool.class);
-    private static final int MAX_ENTRIES = 10_000;
+    private static final int MAX_ENTRIES = 2000;
+    private static final int BUFFER_BYTES = 64 << 10;
 
     private final Path file;
     private final List<AuditEntry> entries = new ArrayList<>(); // guarded by this, as the file is
@@ -28,10 +33,10 @@ final class AuditSpool {
     AuditSpool(Path file) throws IOException {
         this.file = file;
         if (Files.exists(file)) {
-            new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.isEmpty())
-                    .forEach(this::restore);
+            try (BufferedReader lines =
+                    new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
+                lines.lines().filter(line -> !line.isEmpty()).forEach(this::restore);
+            }
         }
     }
 
@@ -45,7 +50,8 @@ final class AuditSpool {
 
     /** Returns when {@code entry} is on disk; false if too many wait already. */
     synchronized boolean add(AuditEntry entry) {
-        if (entries.size() >= MAX_ENTRIES) {
+        int room = entry.reason() == null ? MAX_ENTRIES : MAX_ENTRIES / 2; // refusals must not crowd out changes
+        if (entries.size() >= room) {
             return false;
         }
         entries.add(entry);
@@ -80,15 +86,12 @@ final class AuditSpool {
 
     /** The line break comes first, so that a torn entry does not damage the next one. */
     private static void write(Path to, List<AuditEntry> some, StandardOpenOption mode) throws IOException {
-        StringBuilder text = new StringBuilder();
-        for (AuditEntry entry : some) {
-            text.append('\n').append(ClusterJson.mapper().writeValueAsString(entry));
+        try (OutputStream out = new BufferedOutputStream(
+                Files.newOutputStream(to, StandardOpenOption.CREATE, mode, StandardOpenOption.DSYNC), BUFFER_BYTES)) {
+            for (AuditEntry entry : some) {
+                out.write('\n');
+                out.write(ClusterJson.mapper().writeValueAsBytes(entry));
+            }
         }
-        Files.write(
-                to,
-                text.toString().getBytes(StandardCharsets.UTF_8),
-                StandardOpenOption.CREATE,
-                mode,
-                StandardOpenOption.DSYNC);
     }
 }

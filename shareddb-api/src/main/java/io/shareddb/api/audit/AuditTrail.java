@@ -5,6 +5,7 @@ import io.shareddb.api.endpoint.BodyFields;
 import io.shareddb.api.endpoint.Caller;
 import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.RequestListener;
+import io.shareddb.api.endpoint.Scope;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.cluster.member.ClusterJson;
@@ -18,6 +19,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Makes audit entries of requests. Thread-safe; waits for the local disk. */
@@ -25,9 +28,11 @@ public final class AuditTrail implements RequestListener {
     private static final String VERIFY = "POST /v1/audit/verify";
     private static final Set<String> READ_SECRET = Set.of("GET /v1/secrets/{name}", "GET /secret/{key}");
     private static final String SETTINGS = "PATCH /v1/config";
-    private static final String LOGOUT = "DELETE /v1/session";
+    private static final Set<String> LOGOUT = Set.of("DELETE /v1/session", "GET /logout");
+    private static final Pattern FIRST_WORD =
+            Pattern.compile("(?:[\\s(]++|/\\*.*?\\*/|(?:--|#)[^\\n]*+){0,20}+([A-Za-z]{1,20})", Pattern.DOTALL);
     private static final String QUERY = "POST /v1/query";
-    private static final String LOGIN = "POST /v1/session";
+
     private static final int MAX_TEXT = 300;
 
     /** Of bodies only these fields are told: none of them is ever secret. */
@@ -75,14 +80,7 @@ public final class AuditTrail implements RequestListener {
         String operation = endpoint.method() + " " + endpoint.path();
         JsonNode fields = fields(body);
         Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-        if (!isTold(operation, fields)
-                || (operation.equals(LOGIN) && refusal != null && !isFirst(caller.address(), ONCE_IN, now))
-                || (operation.equals(LOGOUT) && caller.name().isEmpty())
-                || (READ_SECRET.contains(operation)
-                        && !isFirst(
-                                caller.name() + " " + caller.address() + " " + request + " " + (refusal == null),
-                                READ_ONCE_IN,
-                                now))) {
+        if (!isRecorded(caller, operation, request, fields, refusal, now)) {
             return;
         }
         String user = caller.name().isEmpty() ? fields.path("user").asText() : caller.name();
@@ -94,18 +92,30 @@ public final class AuditTrail implements RequestListener {
                 caller.address(),
                 client,
                 writer.node(),
-                action(operation, fields, refusal == null),
+                shortened(action(operation, fields, refusal == null)),
                 result,
                 Optional.ofNullable(refusal).map(AuditTrail::reason).orElse(null),
                 shortened(request)));
     }
 
-    private static boolean isTold(String operation, JsonNode fields) {
-        return switch (operation) {
-            case VERIFY -> false;
-            case QUERY -> fields.path("write").asBoolean();
-            default -> !operation.startsWith("GET ") || READ_SECRET.contains(operation);
-        };
+    private boolean isRecorded(
+            Caller caller, String operation, String request, JsonNode fields, @Nullable Problem refusal, Instant now) {
+        String who = caller.name() + " " + caller.address() + " ";
+        if (refusal != null && caller.scope() == Scope.NONE) {
+            return isFirst(who, ONCE_IN, now);
+        }
+        if (refusal != null && refusal.code().equals("scope")) {
+            return !operation.startsWith("GET ") && isFirst(who + operation, ONCE_IN, now);
+        }
+        if (READ_SECRET.contains(operation)) {
+            return refusal == null ? isFirst(who + request, READ_ONCE_IN, now) : isFirst(who + operation, ONCE_IN, now);
+        }
+        if (LOGOUT.contains(operation)) {
+            return caller.scope() != Scope.NONE;
+        }
+        return operation.equals(QUERY)
+                ? fields.path("write").asBoolean()
+                : !operation.startsWith("GET ") && !operation.equals(VERIFY);
     }
 
     private boolean isFirst(String what, Duration in, Instant now) {
@@ -138,10 +148,8 @@ public final class AuditTrail implements RequestListener {
     private String action(String operation, JsonNode fields, boolean done) {
         StringBuilder action = new StringBuilder(actions.getOrDefault(operation, operation));
         if (operation.equals(QUERY)) { // of which no more is told: statements hold passwords and data
-            String first = fields.path("sql").asText().strip().split("\\W", 2)[0];
-            return action.append(": ")
-                    .append(shortened(first.toUpperCase(Locale.ROOT)))
-                    .toString();
+            Matcher first = FIRST_WORD.matcher(fields.path("sql").asText());
+            return first.lookingAt() ? action + ": " + first.group(1).toUpperCase(Locale.ROOT) : action.toString();
         }
         boolean settings = done && operation.equals(SETTINGS); // none that can be changed at run time is secret
         Iterable<String> names = settings ? fields::fieldNames : TOLD;
@@ -154,7 +162,11 @@ public final class AuditTrail implements RequestListener {
         return action.toString();
     }
 
+    /** Keeps both ends, so that padding hides nothing, and no control characters, which would forge lines of the log. */
     private static String shortened(String text) {
-        return text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "…" : text;
+        String kept = text.length() > MAX_TEXT
+                ? text.substring(0, MAX_TEXT / 2) + "…" + text.substring(text.length() - MAX_TEXT / 2)
+                : text;
+        return kept.replaceAll("[\\p{Cc}\\p{Cs}]", "?");
     }
 }

@@ -166,7 +166,8 @@ public final class DataEndpoints implements EndpointGroup {
 
     private Response query(Request request) throws IOException {
         checkBounded(request, false, "a statement");
-        String accepted = request.accept().toLowerCase(Locale.ROOT);
+        String accepted =
+                request.accept().toLowerCase(Locale.ROOT).replaceFirst("application/json.*", ""); // the first wins
         if (accepted.contains("application/x-ndjson")) {
             return stream(request, "application/x-ndjson", out -> new JsonResultWriter(out, true, Long.MAX_VALUE));
         }

@@ -87,7 +87,7 @@ public final class EndpointHandler implements HttpHandler {
     }
 
     private void answer(HttpServerExchange exchange, Match found, byte[] body) throws Exception {
-        Caller caller = authenticator.authenticate(exchange);
+        Caller caller = authenticate(exchange, found);
         if (caller.scope() == Scope.NONE && found.endpoint().scope() != Scope.NONE) {
             throw new ProblemException(authenticator.refusal(exchange, found.endpoint()));
         }
@@ -107,7 +107,23 @@ public final class EndpointHandler implements HttpHandler {
             throw e;
         }
         tell(exchange, found, caller, body, refusal(response)); // first: a client that hangs up must not escape it
+        if (caller.scope() == Scope.NONE) {
+            exchange.setPersistent(false); // or a stranger could pile up responses, and hold this thread by not reading
+        } else if (response instanceof Response.Detached) {
+            new AccessWatch(exchange, authenticator, found.endpoint().scope()).start();
+        }
         send(exchange, response);
+    }
+
+    private Caller authenticate(HttpServerExchange exchange, Match found) {
+        try {
+            return authenticator.authenticate(exchange);
+        } catch (ProblemException e) {
+            Caller stranger =
+                    new Caller("", Scope.NONE, exchange.getSourceAddress().getHostString(), null);
+            tell(exchange, found, stranger, new byte[0], e.problem());
+            throw e;
+        }
     }
 
     /** The problem that another node, or a handler, answers with instead of throwing it. */
@@ -118,8 +134,10 @@ public final class EndpointHandler implements HttpHandler {
     }
 
     private void tell(HttpServerExchange exchange, Match found, Caller caller, byte[] body, @Nullable Problem refusal) {
-        if (!(found.endpoint().changes() && flag(exchange, "dryRun"))) {
-            String request = exchange.getRequestMethod() + " " + path(exchange);
+        boolean dryRun = found.endpoint().changes() && flag(exchange, "dryRun");
+        if (!dryRun || caller.scope() == Scope.NONE) {
+            String request =
+                    exchange.getRequestMethod() + " " + path(exchange) + (flag(exchange, "force") ? "?force=true" : "");
             listener.answered(caller, authenticator.program(exchange), found.endpoint(), request, body, refusal);
         }
     }

@@ -45,7 +45,17 @@ public final class OpenApiDocument {
             }
         }
         all.path("paths").forEach(path -> path.forEachEntry(OpenApiDocument::addProblems));
+        widenIntegers(all);
         return all;
+    }
+
+    /** Without a format, generated clients take 32 bits, which sizes and counts exceed. */
+    private static void widenIntegers(JsonNode node) {
+        JsonNode type = node.path("type");
+        if ((type.isArray() ? type.path(0) : type).asText().equals("integer")) {
+            ((ObjectNode) node).put("format", "int64");
+        }
+        node.forEach(OpenApiDocument::widenIntegers);
     }
 
     /** Every request can be refused. */

@@ -21,7 +21,7 @@ public final class OperationContract {
     private final boolean otherFields;
     private final boolean startsOperation;
 
-    /** @param openApi describes {@code endpoint} */
+    /** Reads what {@code openApi} says about {@code endpoint}. */
     public OperationContract(JsonNode openApi, Endpoint endpoint) {
         JsonNode path = openApi.path("paths").path(endpoint.path());
         JsonNode operation = path.path(endpoint.method().toLowerCase(Locale.ROOT));

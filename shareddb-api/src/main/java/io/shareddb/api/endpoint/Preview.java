@@ -13,7 +13,11 @@ import java.util.stream.Collectors;
  * @param checks what is so now
  */
 public record Preview(boolean allowed, List<Check> checks) {
-    /** @param level {@code ok}, {@code warn}, or {@code error} for what stands against it */
+    /**
+     * One finding.
+     *
+     * @param level {@code ok}, {@code warn}, or {@code error} for what stands against it
+     */
     public record Check(String level, String text) {}
 
     /** The answer for a change that nothing stands against; {@code effect} is a sentence. */

@@ -3,7 +3,7 @@ package io.shareddb.api.endpoint;
 import io.shareddb.api.http.Problem;
 import org.jspecify.annotations.Nullable;
 
-/** Hears of each request of callers that were let in. Thread-safe; may block for a moment. */
+/** Hears of each request of callers that were let in, and of wrong credentials. Thread-safe; may block for a moment. */
 @FunctionalInterface
 public interface RequestListener {
     /**

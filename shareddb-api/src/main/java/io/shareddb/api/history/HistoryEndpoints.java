@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryEndpoints implements EndpointGroup {
     private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
     private static final int BUCKETS = 120;
+    private static final int PAGE_BYTES = 2 << 20;
 
     private final Supplier<Optional<TransactionHistory>> history;
     private final SqlConnections connections;
@@ -123,7 +124,8 @@ public final class HistoryEndpoints implements EndpointGroup {
             TransactionOverview overview = TransactionDecoder.overview(transaction, 64 << 20);
             return Response.json(TransactionView.of(
                     overview,
-                    TransactionDecoder.changes(transaction, offset, limit).stream()
+                    TransactionDecoder.changes(transaction, offset, limit, PAGE_BYTES).stream()
+                            .filter(change -> request.caller().scope() == Scope.ADMIN || !Reversal.isOfSystem(change))
                             .map(ChangeView::of)
                             .toList()));
         } catch (MalformedPacketException e) {

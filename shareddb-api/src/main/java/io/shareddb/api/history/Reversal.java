@@ -3,12 +3,14 @@ package io.shareddb.api.history;
 import io.shareddb.api.data.SqlSession;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.store.ClusterTables;
 import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.replication.archive.TransactionRecord;
 import io.shareddb.replication.history.RowChange;
 import io.shareddb.replication.history.TableCounts;
 import io.shareddb.replication.history.TransactionDecoder;
+import io.shareddb.replication.history.TransactionOverview;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Reversal {
     private static final int MOST_ROWS = 100_000;
+    private static final int MOST_BYTES = 16 << 20;
     private static final int MOST_CONFLICTS = 100;
+    private static final Set<String> SYSTEM = Set.of("mysql", ClusterTables.DATABASE);
 
     private final SqlSession session;
     private final TransactionRecord transaction;
@@ -145,12 +150,18 @@ final class Reversal {
     }
 
     private void revertAll() throws SQLException {
-        List<RowChange> changes = TransactionDecoder.changes(transaction, 0, MOST_ROWS + 1);
+        List<RowChange> changes = TransactionDecoder.changes(transaction, 0, MOST_ROWS, MOST_BYTES);
+        TransactionOverview whole = TransactionDecoder.overview(transaction, 2L * MOST_BYTES);
+        if (!whole.complete() || whole.rows() != changes.size()) {
+            throw refused("it is too large (expected: at most " + MOST_ROWS + " rows, which take " + (MOST_BYTES >> 20)
+                    + " MB in all and 4 MB each)");
+        }
         if (changes.isEmpty()) {
             throw refused("it changed no rows; changes of definitions are not reverted");
         }
-        if (changes.size() > MOST_ROWS) {
-            throw refused("it changed more than " + MOST_ROWS + " rows");
+
+        if (changes.stream().anyMatch(Reversal::isOfSystem)) {
+            throw refused("it changed accounts, tokens, secrets or the audit log");
         }
         run("SET time_zone='+00:00', sql_mode='NO_AUTO_VALUE_ON_ZERO'"); // values as the history has them
         run("START TRANSACTION");
@@ -165,6 +176,11 @@ final class Reversal {
             }
             found.stream().limit(Math.max(0, MOST_CONFLICTS - conflicts.size())).forEach(conflicts::add);
         }
+    }
+
+    /** Whether {@code change} is one of the tables that decide who may do what, and record who did. */
+    static boolean isOfSystem(RowChange change) {
+        return SYSTEM.contains(change.table().database());
     }
 
     private static Kind opposite(Kind kind) {

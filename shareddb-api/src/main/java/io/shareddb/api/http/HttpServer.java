@@ -5,14 +5,21 @@ import io.undertow.Undertow;
 import io.undertow.Undertow.ListenerBuilder;
 import io.undertow.UndertowOptions;
 import io.undertow.server.HttpHandler;
+import io.undertow.server.handlers.BlockingWriteTimeoutHandler;
 import io.undertow.server.handlers.GracefulShutdownHandler;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import javax.net.ssl.SSLContext;
+import org.xnio.OptionMap;
+import org.xnio.Options;
 
 /** An HTTP server on one address. Thread-safe. */
 public final class HttpServer implements AutoCloseable {
     private static final int IO_THREADS = 1;
-    private static final int WORKER_THREADS = 16;
+    private static final int WORKER_THREADS = 32;
+    private static final int MAX_HEADER_BYTES = 16 << 10;
+    private static final int MAX_PUBLIC_CONNECTIONS = 600;
+    private static final Duration WRITE_LIMIT = Duration.ofSeconds(30);
     private static final long MAX_ENTITY_BYTES = 1 << 20;
     private static final int REQUEST_LIMIT_MILLIS = 30_000;
     private static final int IDLE_LIMIT_MILLIS = 120_000;
@@ -34,7 +41,7 @@ public final class HttpServer implements AutoCloseable {
      * @throws HttpBindException if it cannot be had
      */
     public static HttpServer start(InetSocketAddress bind, HttpHandler handler) {
-        return start(bind, handler, new ListenerBuilder().setType(Undertow.ListenerType.HTTP));
+        return startPublic(bind, handler, new ListenerBuilder().setType(Undertow.ListenerType.HTTP));
     }
 
     /**
@@ -43,7 +50,7 @@ public final class HttpServer implements AutoCloseable {
      * @param tls with the certificate that clients see
      */
     public static HttpServer start(InetSocketAddress bind, SSLContext tls, HttpHandler handler) {
-        return start(
+        return startPublic(
                 bind,
                 handler,
                 new ListenerBuilder().setType(Undertow.ListenerType.HTTPS).setSslContext(tls));
@@ -63,6 +70,22 @@ public final class HttpServer implements AutoCloseable {
         return start(bind, handler, listener);
     }
 
+    /** Strangers get a bounded share of the heap: further connections wait in the kernel's queue. */
+    private static HttpServer startPublic(InetSocketAddress bind, HttpHandler handler, ListenerBuilder listener) {
+        listener.setOverrideSocketOptions(OptionMap.create(
+                Options.CONNECTION_HIGH_WATER,
+                MAX_PUBLIC_CONNECTIONS,
+                Options.CONNECTION_LOW_WATER,
+                MAX_PUBLIC_CONNECTIONS));
+        return start(
+                bind,
+                BlockingWriteTimeoutHandler.builder()
+                        .writeTimeout(WRITE_LIMIT)
+                        .nextHandler(handler)
+                        .build(),
+                listener);
+    }
+
     private static HttpServer start(InetSocketAddress bind, HttpHandler handler, ListenerBuilder listener) {
         GracefulShutdownHandler shutdown = new GracefulShutdownHandler(new ErrorHandler(handler));
         String host = bind.isUnresolved()
@@ -75,6 +98,7 @@ public final class HttpServer implements AutoCloseable {
                 .setServerOption(UndertowOptions.MAX_ENTITY_SIZE, MAX_ENTITY_BYTES)
                 .setServerOption(UndertowOptions.REQUEST_PARSE_TIMEOUT, REQUEST_LIMIT_MILLIS)
                 .setServerOption(UndertowOptions.NO_REQUEST_TIMEOUT, IDLE_LIMIT_MILLIS)
+                .setServerOption(UndertowOptions.MAX_HEADER_SIZE, MAX_HEADER_BYTES)
                 .setHandler(shutdown)
                 .build();
         try {

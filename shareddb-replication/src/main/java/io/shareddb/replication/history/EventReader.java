@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The events of a transaction one by one, also where they are stored in pieces. One thread; reads files. */
 final class EventReader {
+    /** An event holds whole rows, which may be larger than the heap. */
+    private static final int MAX_EVENT_BYTES = 4 << 20;
+
     private final Iterator<ByteBuffer> pieces;
     private ByteBuf rest = Unpooled.EMPTY_BUFFER;
     private long read;
@@ -24,10 +27,18 @@ final class EventReader {
         return read;
     }
 
-    /** The next event, valid for ever; null at the end. */
+    /** Whether all events were read. */
+    boolean atEnd() {
+        return !rest.isReadable() && !pieces.hasNext();
+    }
+
+    /** The next event, valid for ever; null at the end, and in front of an event of more than 4 MB. */
     @Nullable
     ByteBuf next() {
         while (rest.readableBytes() < EventHeader.BYTES || rest.readableBytes() < EventHeader.length(rest)) {
+            if (rest.readableBytes() >= EventHeader.BYTES && EventHeader.length(rest) > MAX_EVENT_BYTES) {
+                return null;
+            }
             if (!pieces.hasNext()) {
                 if (rest.isReadable()) {
                     throw new MalformedPacketException("transaction ends in the middle of an event");

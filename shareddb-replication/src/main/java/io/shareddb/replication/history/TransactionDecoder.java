@@ -7,6 +7,7 @@ import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.replication.archive.TransactionRecord;
 import io.shareddb.replication.history.TransactionOverview.LoggedStatement;
@@ -18,12 +19,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the events of transactions. Stateless; reads files. */
 public final class TransactionDecoder {
     private static final int LONGEST_STATEMENT = 10_000;
     private static final int MOST_STATEMENTS = 20;
+    private static final int OBJECT_BYTES = 32;
     private static final Set<String> FRAME = Set.of("BEGIN", "COMMIT", "ROLLBACK");
+
+    /** MariaDB logs passwords as they were typed. Everything behind the word that announces one is left out. */
+    private static final Pattern CREDENTIALS =
+            Pattern.compile("(?is)(IDENTIFIED\\b(?!`)|\\bSET\\s+PASSWORD\\b|(?:PASSWORD|CONNECTION)(?=\\s*[=('\"])).*");
 
     private TransactionDecoder() {}
 
@@ -50,24 +58,40 @@ public final class TransactionDecoder {
      *
      * @param skip how many are passed over
      * @param limit how many are returned at most
+     * @param maxBytes of the heap that they may take, roughly; fewer rows are returned instead
      */
-    public static List<RowChange> changes(TransactionRecord transaction, long skip, int limit) {
+    public static List<RowChange> changes(TransactionRecord transaction, long skip, int limit, long maxBytes) {
         List<RowChange> changes = new ArrayList<>();
-        long[] seen = {0};
+
         read(transaction, Long.MAX_VALUE, new Listener() {
+            private long seen;
+            private long bytes;
+
             @Override
             public void row(TableMapEvent table, RowsEvent.Change change) {
-                if (seen[0]++ >= skip && changes.size() < limit) {
+                if (seen++ >= skip && !enough()) {
+                    bytes += heapBytes(change.before()) + heapBytes(change.after());
                     changes.add(new RowChange(table, change));
                 }
             }
 
             @Override
             public boolean enough() {
-                return changes.size() >= limit;
+                return changes.size() >= limit || bytes > maxBytes;
             }
         });
         return changes;
+    }
+
+    private static long heapBytes(@Nullable List<@Nullable Object> row) {
+        if (row == null) {
+            return 0;
+        }
+        long bytes = OBJECT_BYTES * (2L + row.size());
+        for (Object value : row) {
+            bytes += value instanceof Bytes binary ? binary.length() : value instanceof String text ? text.length() : 0;
+        }
+        return bytes;
     }
 
     /** Hears what a transaction did. */
@@ -86,7 +110,7 @@ public final class TransactionDecoder {
     /**
      * Reads {@code transaction} until it ends or {@code listener} has enough.
      *
-     * @return whether it was read to its end
+     * @return whether it was read to its end; it is not if it has a row of more than 4 MB
      * @throws MalformedPacketException if its events are of a form that this version does not know
      */
     public static boolean read(TransactionRecord transaction, long maxBytes, Listener listener) {
@@ -107,15 +131,17 @@ public final class TransactionDecoder {
                 RowsEvent.read(event, Checksum.CRC32, table, change -> listener.row(table, change));
             }
             if (listener.enough() || events.read() > maxBytes) {
-                return events.next() == null;
+                break;
             }
         }
-        return true;
+        return events.atEnd();
     }
 
     private static void statement(ByteBuf event, Consumer<LoggedStatement> statements) {
         QueryEvent query = QueryEvent.read(event, Checksum.CRC32);
-        String text = query.text().toString(StandardCharsets.UTF_8);
+        String text = CREDENTIALS
+                .matcher(query.text().toString(StandardCharsets.UTF_8))
+                .replaceFirst("$1 …");
         if (!FRAME.contains(text)) {
             statements.accept(new LoggedStatement(
                     query.database(),

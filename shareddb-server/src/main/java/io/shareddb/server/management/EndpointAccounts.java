@@ -29,7 +29,7 @@ public final class EndpointAccounts implements DatabaseAccounts {
     private final SqlConnections connections;
     private final LongSupplier accountsSeq;
 
-    /** @param accountsSeq the last change of accounts in the history */
+    /** {@code accountsSeq} gives the last change of accounts in the history. */
     public EndpointAccounts(SqlConnections connections, LongSupplier accountsSeq) {
         this.connections = connections;
         this.accountsSeq = accountsSeq;

@@ -2,7 +2,6 @@ package io.shareddb.server.management;
 
 import io.shareddb.api.endpoint.Scope;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -11,7 +10,9 @@ import java.util.regex.Pattern;
  * as it may in the database, write. Stateless.
  */
 final class GrantedScope {
-    private static final Pattern GLOBAL = Pattern.compile("GRANT (.*) ON \\*\\.\\* TO .*", Pattern.DOTALL);
+    /** Only privileges may stand in front: the name of a table or a role can look like a global grant. */
+    private static final Pattern GLOBAL = Pattern.compile("GRANT ([A-Z_, ]+) ON \\*\\.\\* TO .*", Pattern.DOTALL);
+
     private static final List<String> ADMINISTERS = List.of("ALL PRIVILEGES", "ALL", "SUPER");
 
     private GrantedScope() {}
@@ -21,8 +22,7 @@ final class GrantedScope {
         for (String grant : grants) {
             Matcher global = GLOBAL.matcher(grant);
             if (global.matches()
-                    && List.of(global.group(1).toUpperCase(Locale.ROOT).split(", ?", -1)).stream()
-                            .anyMatch(ADMINISTERS::contains)) {
+                    && List.of(global.group(1).split(", ?", -1)).stream().anyMatch(ADMINISTERS::contains)) {
                 return Scope.ADMIN;
             }
         }

@@ -26,6 +26,7 @@ final class ProxySqlSession implements SqlSession {
     private final Callable<Connection> another;
     private final Runnable closed;
     private final long id;
+    private final boolean writes;
     private final Future<?> expiry;
     private final Future<?> end;
     private volatile boolean expired;
@@ -49,6 +50,7 @@ final class ProxySqlSession implements SqlSession {
         this.naming = naming;
         this.another = another;
         this.closed = closed;
+        this.writes = options.write();
         this.id = connection.unwrap(JdbcConnection.class).getId();
         long millis = options.limit().toMillis();
         this.expiry = watch.schedule(this::expire, millis, TimeUnit.MILLISECONDS);
@@ -82,7 +84,7 @@ final class ProxySqlSession implements SqlSession {
     @Override
     public Origin origin() throws SQLException {
         boolean elsewhere = ask("shareddb_last_engine").equals("leader");
-        String seq = ask("shareddb_min_seq");
+        String seq = ask(writes ? "shareddb_seq" : "shareddb_min_seq");
         return new Origin(
                 elsewhere ? naming.leader() : naming.own(), elsewhere || naming.leads() ? "leader" : "follower", seq);
     }
