@@ -58,6 +58,8 @@
     <mariadb-connector.version>3.5.11</mariadb-connector.version> <!-- a client of the proxy, with another idea of the protocol -->
     <playwright.version>1.64.0</playwright.version> <!-- drives an installed Chromium through the pages -->
     <axe.version>4.11.3</axe.version> <!-- what people with a screen reader or weak eyes could not use on a page -->
+    <json-schema.version>2.0.8</json-schema.version> <!-- checks responses against the OpenAPI document -->
+    <openapi-generator.version>7.27.0</openapi-generator.version> <!-- validates that document, generates a client -->
     <archunit.version>1.4.2</archunit.version> <!-- holds the direction of dependencies between packages -->
 
     <!-- Build. -->
@@ -272,6 +274,16 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>jakarta.annotation</groupId>
+        <artifactId>jakarta.annotation-api</artifactId>
+        <version>3.0.0</version>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

@@ -104,6 +104,17 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The generated client of the API is compiled with it. -->
+      <groupId>jakarta.annotation</groupId>
+      <artifactId>jakarta.annotation-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.networknt</groupId>
+      <artifactId>json-schema-validator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <scope>test</scope>
@@ -168,6 +179,20 @@
             </configuration>
           </execution>
           <execution>
+            <!-- A program that a test runs; it stays off the class path. -->
+            <id>openapi-generator</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <artifact>org.openapitools:openapi-generator-cli:${openapi-generator.version}</artifact>
+              <outputDirectory>${project.build.directory}/tools</outputDirectory>
+              <stripVersion>true</stripVersion>
+            </configuration>
+          </execution>
+          <execution>
             <id>engines</id>
             <phase>package</phase>
             <goals>
@@ -184,6 +209,25 @@
         <!-- The last word of the last module's integration tests: on which engines all of them ran. Also when some failed. -->
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- As the start script does: with the class archive, the nodes of tests start in half the time. -->
+            <id>class-archive</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <target>
+                <exec executable="${java.home}/bin/java" dir="${project.build.directory}" timeout="180000">
+                  <arg line="@operator.jvm -XX:ArchiveClassesAtExit=shareddb.jsa -Xlog:cds=off -Xlog:cds+dynamic=off"/>
+                  <arg value="-jar"/>
+                  <arg file="${project.build.directory}/shareddb-server.jar"/>
+                  <arg value="prepare"/>
+                </exec>
+              </target>
+            </configuration>
+          </execution>
           <execution>
             <id>engines-covered</id>
             <phase>post-integration-test</phase>

@@ -128,6 +128,13 @@ class EndpointHandlerTest {
         }
     }
 
+    @Test
+    void largeHeadersAreRefused() throws Exception {
+        try (Socket large = send("X-Padding: " + "x".repeat(17_000) + "\r\n", 0)) {
+            assertThat(firstLine(large)).startsWith("HTTP/1.1 4");
+        }
+    }
+
     private record Alone() implements NodeRequests {
         @Override
         public NodeId own() {

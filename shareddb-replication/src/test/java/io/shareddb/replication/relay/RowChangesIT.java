@@ -75,7 +75,7 @@ class RowChangesIT {
                 run(session, "COMMIT");
                 List<List<@Nullable String>> shown = shown(session);
 
-                List<RowChange> changes = TransactionDecoder.changes(last(fixture), 0, 100);
+                List<RowChange> changes = TransactionDecoder.changes(last(fixture), 0, 100, Long.MAX_VALUE);
                 assertThat(changes).hasSize(shown.size());
                 for (int row = 0; row < shown.size(); row++) {
                     RowChange change = changes.get(row);
@@ -94,7 +94,7 @@ class RowChangesIT {
         run(session, "BEGIN", "UPDATE r SET v='new' WHERE id<2", "DELETE FROM r WHERE id=2", "COMMIT");
         TransactionOverview overview = TransactionDecoder.overview(last(fixture), Long.MAX_VALUE);
         assertThat(overview.tables()).containsExactly(new TableCounts("d.r", 0, 2, 1));
-        List<RowChange> second = TransactionDecoder.changes(last(fixture), 1, 1);
+        List<RowChange> second = TransactionDecoder.changes(last(fixture), 1, 1, Long.MAX_VALUE);
         assertThat(second).hasSize(1);
         int v = second.get(0).table().columns().stream()
                 .map(RowColumn::name)
@@ -118,7 +118,7 @@ class RowChangesIT {
         if (choice.family().name().toLowerCase(Locale.ROOT).contains("maria")) {
             run(session, "CREATE TABLE z (id INT PRIMARY KEY, c TEXT COMPRESSED, v VARCHAR(3000) COMPRESSED)");
             run(session, "INSERT INTO z VALUES (1, REPEAT('long ', 1000), 'short')");
-            assertThat(TransactionDecoder.changes(last(fixture), 0, 1)
+            assertThat(TransactionDecoder.changes(last(fixture), 0, 1, Long.MAX_VALUE)
                             .get(0)
                             .change()
                             .after())
@@ -134,7 +134,7 @@ class RowChangesIT {
         try (Statement statement = session.createStatement();
                 ResultSet result = statement.executeQuery("SELECT j FROM j WHERE id=2")) {
             assertThat(result.next()).isTrue();
-            assertThat(TransactionDecoder.changes(last(fixture), 0, 1)
+            assertThat(TransactionDecoder.changes(last(fixture), 0, 1, Long.MAX_VALUE)
                             .get(0)
                             .change()
                             .after())

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.shareddb.api.access.LocalClient;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -59,7 +58,7 @@ class ActivityIT {
 
     private static HttpResponse<String> ask(int node, String method, String path)
             throws IOException, InterruptedException {
-        return LocalClient.send(HTTP, request(node, method, path).build(), HttpResponse.BodyHandlers.ofString());
+        return ApiContract.sendLocally(HTTP, request(node, method, path).build());
     }
 
     private static HttpRequest.Builder request(int node, String method, String path) {
@@ -75,7 +74,7 @@ class ActivityIT {
         HttpRequest request = request(node, method, path)
                 .header("Authorization", "Basic " + login)
                 .build();
-        return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+        return ApiContract.send(HTTP, request);
     }
 
     private static JsonNode get(int node, String path) throws IOException, InterruptedException {

@@ -20,14 +20,20 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may ask the management API of three nodes, the secrets that it keeps, and its audit log. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ApiAccessIT {
     private static final String ROOT = basic("root", Cluster.PASSWORD);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String VALUE = "the value of a secret";
     private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -58,7 +64,8 @@ class ApiAccessIT {
         return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static HttpResponse<String> send(int node, String method, String path, String body, String authorization)
+    private static HttpResponse<String> send(
+            int node, String method, String path, String body, String authorization, String... headers)
             throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + cluster.uiPort(node) + path))
@@ -68,7 +75,10 @@ class ApiAccessIT {
         if (!authorization.isEmpty()) {
             request.header("Authorization", authorization);
         }
-        return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        return ApiContract.send(HTTP, request.build());
     }
 
     private static JsonNode json(int node, String method, String path, String body, String authorization)
@@ -110,7 +120,14 @@ class ApiAccessIT {
                 }));
         assertThat(open)
                 .containsExactlyInAnyOrder(
-                        "GET /v1/openapi.json", "POST /v1/session", "DELETE /v1/session", "GET /logout");
+                        "GET /v1/openapi.json",
+                        "POST /v1/session",
+                        "DELETE /v1/session",
+                        "GET /logout",
+                        "GET /metrics",
+                        "GET /livez",
+                        "GET /readyz",
+                        "GET /primary");
     }
 
     @Test
@@ -175,6 +192,7 @@ class ApiAccessIT {
     }
 
     @Test
+    @Order(1) // no entries of other tests are on their way
     void auditLogShowsWhoChangedWhatAndThatItWasNotAltered() throws Exception {
         json(follower, "PUT", "/v1/secrets/audited", "{\"value\":\"" + VALUE + "\"}", ROOT);
         Poll.until("the log has it", Duration.ofSeconds(10), () -> send(leader, "GET", "/v1/audit", "", ROOT)
@@ -199,5 +217,180 @@ class ApiAccessIT {
         assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body()).contains("audit-altered", "missing");
         sql("REPLACE INTO shareddb.audit SELECT * FROM shareddb.kept", "DROP TABLE shareddb.kept");
         json(leader, "POST", "/v1/audit/verify", "", ROOT);
+    }
+
+    private static String audit(String newest) {
+        return Poll.value(() -> "the audit log has " + newest, LIMIT, () -> Optional.of(
+                        send(leader, "GET", "/v1/audit/export", "", ROOT).body())
+                .filter(log -> log.contains(newest)));
+    }
+
+    private static String count(String table) throws Exception {
+        return json(leader, "POST", "/v1/query", "{\"sql\":\"SELECT COUNT(*) FROM " + table + "\"}", ROOT)
+                .at("/rows/0/0")
+                .asText();
+    }
+
+    @Test
+    void changesOfAccountsCountAtOnce() throws Exception {
+        sql("CREATE USER dan@'%' IDENTIFIED BY 'first'", "GRANT SUPER ON *.* TO dan@'%'");
+        json(leader, "GET", "/v1/tokens", "", basic("dan", "first"));
+        sql("REVOKE SUPER ON *.* FROM dan@'%'");
+        assertThat(send(leader, "GET", "/v1/tokens", "", basic("dan", "first")).statusCode())
+                .isEqualTo(403);
+        sql("ALTER USER dan@'%' IDENTIFIED BY 'second'");
+        assertThat(send(leader, "GET", "/v1/cluster", "", basic("dan", "first")).statusCode())
+                .isEqualTo(401);
+    }
+
+    @Test
+    void dryRunChangesNothingAndIsNeverIgnored() throws Exception {
+        sql("CREATE DATABASE dry", "CREATE TABLE dry.t (id INT PRIMARY KEY)", "INSERT INTO dry.t VALUES (1)");
+        json(leader, "PUT", "/v1/secrets/dry", "{\"value\":\"kept\"}", ROOT);
+
+        json(leader, "PUT", "/v1/secrets/dry?dryRun=true", "{\"value\":\"other\"}", ROOT);
+        json(leader, "DELETE", "/v1/secrets/dry?dryRun=true", "", ROOT);
+        json(leader, "POST", "/v1/tokens?dryRun=true", "{\"name\":\"never made\"}", ROOT);
+        for (String option : List.of("dryrun=true", "dry_run=true", "dryRun", "dryRun=1")) {
+            assertThat(send(leader, "DELETE", "/v1/secrets/dry?" + option, "", ROOT)
+                            .statusCode())
+                    .as(option)
+                    .isEqualTo(400);
+        }
+        assertThat(send(leader, "DELETE", "/v1/secrets/dry", "{\"dryRun\":true}", ROOT)
+                        .statusCode())
+                .isEqualTo(400);
+        assertThat(send(leader, "POST", "/v1/query?dryRun=true", "{\"sql\":\"TRUNCATE dry.t\",\"write\":true}", ROOT)
+                        .statusCode())
+                .isEqualTo(400);
+
+        assertThat(count("dry.t")).isEqualTo("1");
+        assertThat(send(leader, "GET", "/v1/secrets/dry", "", ROOT).body()).contains("kept");
+        assertThat(send(leader, "GET", "/v1/tokens", "", ROOT).body()).doesNotContain("never made");
+    }
+
+    @Test
+    void requestWithTheSameKeyHappensOnceWhicheverNodeGetsIt() throws Exception {
+        sql("CREATE DATABASE once", "CREATE TABLE once.t (id INT AUTO_INCREMENT PRIMARY KEY, v INT)");
+        String rows = "/v1/databases/once/tables/t/rows";
+        String row = "{\"values\":{\"v\":1}}";
+        HttpResponse<String> first = send(leader, "POST", rows, row, ROOT, "Idempotency-Key", "k");
+        assertThat(first.statusCode()).as(first.body()).isEqualTo(201);
+        for (int node : Cluster.nodes()) {
+            assertThat(send(node, "POST", rows, row, ROOT, "Idempotency-Key", "k")
+                            .body())
+                    .isEqualTo(first.body());
+        }
+        assertThat(send(follower, "POST", rows, row.replace('1', '2'), ROOT, "Idempotency-Key", "k")
+                        .statusCode())
+                .isEqualTo(422);
+        assertThat(count("once.t")).isEqualTo("1");
+        assertThat(JSON.readTree(first.body()).path("seq").asLong())
+                .isGreaterThanOrEqualTo(json(leader, "GET", "/v1/transactions?table=once.t&kind=insert", "", ROOT)
+                        .at("/items/0/seq")
+                        .asLong());
+    }
+
+    @Test
+    void nothingEscapesTheAuditLogAndNoValueEntersIt() throws Exception {
+        json(leader, "PUT", "/v1/secrets/watched", "{\"value\":\"x\"}", ROOT);
+        send(leader, "GET", "/secret/watched?dryRun=true", "", ROOT);
+        send(leader, "POST", "/v1/query", "{\"sql\":\"CREATE USER x IDENTIFID BY 'hunter2'\",\"write\":true}", ROOT);
+        json(leader, "POST", "/v1/query", "{\"sql\":\"DO 1" + " ".repeat(20_000) + "\",\"write\":true}", ROOT);
+        json(leader, "PATCH", "/v1/config", "{\"LOG_LEVEL\":\"INFO\"}", ROOT);
+
+        assertThat(audit("LOG_LEVEL=INFO"))
+                .contains("GET /secret/watched", "Query: DO", "ERROR 1064")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE) // the log stays broken
+    void nextEntryDoesNotVouchForAShortenedAuditLog() throws Exception {
+        json(leader, "PUT", "/v1/secrets/before", "{\"value\":\"x\"}", ROOT);
+        json(leader, "DELETE", "/v1/secrets/before", "", ROOT);
+        audit("DELETE /v1/secrets/before");
+        sql(
+                "BEGIN",
+                "UPDATE shareddb.audit_head SET number = 1, hash = (SELECT hash FROM shareddb.audit WHERE number = 1)",
+                "DELETE FROM shareddb.audit WHERE number > 1",
+                "COMMIT");
+        json(leader, "PUT", "/v1/secrets/after", "{\"value\":\"x\"}", ROOT);
+        audit("PUT /v1/secrets/after");
+
+        assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body()).contains("audit-altered");
+    }
+
+    @Test
+    void garbageNeverCausesAServerError() throws Exception {
+        sql("CREATE DATABASE garbage", "CREATE TABLE garbage.t (id INT PRIMARY KEY, v TEXT)");
+        cluster.awaitHealthy(LIMIT);
+        List<String> failures = new ArrayList<>();
+        for (GarbageRequests.Sample sample :
+                new GarbageRequests(json(leader, "GET", "/v1/openapi.json", "", "")).all()) {
+            try {
+                HttpResponse<String> answer = send(leader, sample.method(), sample.target(), sample.body(), ROOT);
+                assertThat(answer.statusCode())
+                        .as("%s: %s", sample, answer.body())
+                        .isLessThan(500);
+            } catch (AssertionError e) {
+                failures.add(String.valueOf(e.getMessage()));
+            }
+        }
+        assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void clientThatIsGeneratedFromTheDocumentWorks() throws Exception {
+        assertThat(GeneratedClient.run(directory.resolve("generated"), cluster.uiPort(follower), ROOT))
+                .contains("nodes=3", "answer=42", "secret=generated", "refusal=404");
+    }
+
+    @Test
+    void nameOfATableMakesNobodyAnAdministrator() throws Exception {
+        String table = "owned.`x,SUPER ON *.* TO y`";
+        sql(
+                "CREATE DATABASE owned",
+                "CREATE TABLE " + table + " (id INT PRIMARY KEY)",
+                "CREATE USER owner IDENTIFIED BY 'x'",
+                "GRANT SELECT ON " + table + " TO owner");
+
+        assertThat(send(leader, "GET", "/v1/tokens", "", basic("owner", "x")).statusCode())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void historyGivesOperatorsNeitherPasswordsNorTheClustersTables() throws Exception {
+        sql("CREATE USER typed IDENTIFIED BY 'InTheClear'");
+        String operator = "Bearer "
+                + json(leader, "POST", "/v1/tokens", "{\"name\":\"pager\",\"scope\":\"operate\"}", ROOT)
+                        .path("token")
+                        .asText();
+
+        assertThat(send(leader, "GET", "/v1/transactions?text=typed", "", operator)
+                        .body())
+                .contains("typed")
+                .doesNotContain("InTheClear");
+        assertThat(json(leader, "GET", "/v1/transactions?text=InTheClear", "", operator)
+                        .path("items"))
+                .isEmpty();
+        String creation = "/v1/transactions/"
+                + json(leader, "GET", "/v1/transactions?table=shareddb.tokens&kind=insert", "", operator)
+                        .at("/items/0/seq")
+                        .asText();
+        assertThat(json(leader, "GET", creation, "", operator).path("changes")).isEmpty();
+        assertThat(send(leader, "POST", creation + "/revert", "", operator).body())
+                .contains("not-revertible");
+    }
+
+    @Test
+    void strangersForgeNoLinesOfTheLogAndRefusalsDoNotFloodIt() throws Exception {
+        sql("CREATE USER noisy IDENTIFIED BY 'x'");
+        for (int i = 0; i < 5; i++) {
+            send(leader, "POST", "/v1/tokens", "{\"name\":\"line\\nbreak\"}", basic("noisy", "x"));
+        }
+        json(leader, "PUT", "/v1/secrets/marker", "{\"value\":\"x\"}", ROOT);
+
+        assertThat(audit("/v1/secrets/marker")).containsOnlyOnce("name=line?break");
     }
 }

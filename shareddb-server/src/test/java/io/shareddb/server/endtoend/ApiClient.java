@@ -3,7 +3,6 @@ package io.shareddb.server.endtoend;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.shareddb.api.access.LocalClient;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -71,7 +70,7 @@ record ApiClient(int port) {
                                 ? HttpRequest.BodyPublishers.noBody()
                                 : HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        HttpResponse<String> response = LocalClient.send(HTTP, request, HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> response = ApiContract.sendLocally(HTTP, request);
         return new Answer(response.statusCode(), response.body());
     }
 }

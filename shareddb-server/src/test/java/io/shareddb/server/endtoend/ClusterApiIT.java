@@ -66,7 +66,7 @@ class ClusterApiIT {
                                 ? HttpRequest.BodyPublishers.noBody()
                                 : HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        HttpResponse<String> answer = LocalClient.send(HTTP, request, HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> answer = ApiContract.sendLocally(HTTP, request);
         return new Answer(answer.statusCode(), JSON.readTree(answer.body()));
     }
 
@@ -138,9 +138,12 @@ class ClusterApiIT {
 
         try (Listener listener = new Listener(leader, "")) {
             listener.await("event:status");
-            Answer started = ask(third, "POST", "/v1/cluster/switchover", body);
+            String once = "/v1/cluster/switchover?Idempotency-Key=once";
+            Answer started = ask(third, "POST", once, body);
             assertThat(ended(leader, started).path("result").path("leader").asText())
                     .isEqualTo(name(to));
+            assertThat(ask(third, "POST", once, body).body().at("/operation/id"))
+                    .isEqualTo(started.body().at("/operation/id"));
             listener.await("\"kind\":\"switchover\"");
             listener.await(name(to) + " became the leader (switchover from " + name(leader) + ")");
         }

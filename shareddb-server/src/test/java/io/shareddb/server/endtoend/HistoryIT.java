@@ -74,6 +74,13 @@ class HistoryIT {
                 assertThat(rows(statement)).isEqualTo(before);
                 revert(api, newest(api, ""), ""); // the reversal itself
                 assertThat(rows(statement)).isNotEqualTo(before).hasSize(3);
+
+                statement.execute("CREATE TABLE films (id INT PRIMARY KEY, content LONGBLOB)");
+                statement.execute("INSERT INTO films VALUES (1, ''), (2, REPEAT('x', 5000000))");
+                String large = "/v1/transactions/" + newest(api, "?table=shop.films&kind=insert");
+                assertThat(api.get(large).json().path("complete").asBoolean(true))
+                        .isFalse();
+                assertThat(api.send("POST", large + "/revert", "{}").text()).contains("too large");
             }
             assertThat(api.get("/v1/transactions/999999").status()).isEqualTo(404);
             assertThat(api.get("/v1/transactions?range=soon").status()).isEqualTo(400);

@@ -1,0 +1,98 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
+import io.shareddb.api.access.LocalClient;
+import io.undertow.util.PathTemplateMatcher;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the tests' requests, and checks each response against the OpenAPI document that nodes serve. Thread-safe. */
+final class ApiContract {
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final SchemaRegistry SCHEMAS = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
+    private static @Nullable ApiContract loaded;
+
+    private final JsonNode document;
+    private final PathTemplateMatcher<JsonNode> paths = new PathTemplateMatcher<>();
+    private final Map<JsonNode, Schema> compiled = new ConcurrentHashMap<>();
+
+    private ApiContract(JsonNode document) {
+        this.document = document;
+        document.path("paths").forEachEntry(paths::add);
+    }
+
+    /** Sends {@code request} as it is. */
+    static HttpResponse<String> send(HttpClient http, HttpRequest request) throws IOException, InterruptedException {
+        return of(http, request.uri()).check(http.send(request, HttpResponse.BodyHandlers.ofString()));
+    }
+
+    /** The same as the node's own user, unless the request names another. */
+    static HttpResponse<String> sendLocally(HttpClient http, HttpRequest request)
+            throws IOException, InterruptedException {
+        return of(http, request.uri()).check(LocalClient.send(http, request, HttpResponse.BodyHandlers.ofString()));
+    }
+
+    private static synchronized ApiContract of(HttpClient http, URI node) throws IOException, InterruptedException {
+        if (loaded == null) {
+            HttpRequest request = HttpRequest.newBuilder(node.resolve("/v1/openapi.json"))
+                    .timeout(Duration.ofSeconds(30))
+                    .build();
+            loaded = new ApiContract(JSON.readTree(
+                    http.send(request, HttpResponse.BodyHandlers.ofString()).body()));
+        }
+        return loaded;
+    }
+
+    private HttpResponse<String> check(HttpResponse<String> response) throws IOException {
+        String method = response.request().method();
+        String status = String.valueOf(response.statusCode());
+        String exchange = method + " " + response.uri() + ": " + status + " " + response.body();
+        var path = paths.match(response.uri().getRawPath());
+        if (path == null || !path.getValue().has(method.toLowerCase(Locale.ROOT))) {
+            assertThat(status).as("undocumented route: %s", exchange).startsWith("4");
+            return response;
+        }
+        JsonNode responses =
+                path.getValue().path(method.toLowerCase(Locale.ROOT)).path("responses");
+        JsonNode described = responses.path(responses.has(status) ? status : "default");
+        if (described.has("$ref")) {
+            described = document.at(described.path("$ref").asText().substring(1));
+        }
+        if (!described.has("content")) {
+            assertThat(response.body()).as("undocumented body: %s", exchange).isEmpty();
+            return response;
+        }
+        String type = response.headers().firstValue("Content-Type").orElse("").replaceFirst(";.*", "");
+        JsonNode schema = described.path("content").path(type).path("schema");
+        assertThat(schema.isObject())
+                .as("undocumented status or type %s: %s", type, exchange)
+                .isTrue();
+        if (type.endsWith("/json") || type.endsWith("+json")) {
+            assertThat(compiled.computeIfAbsent(schema, this::compile).validate(JSON.readTree(response.body())))
+                    .as("%s", exchange)
+                    .isEmpty();
+        }
+        return response;
+    }
+
+    private Schema compile(JsonNode schema) {
+        ObjectNode whole = schema.deepCopy();
+        whole.set("components", document.path("components"));
+        return SCHEMAS.getSchema(whole);
+    }
+}
