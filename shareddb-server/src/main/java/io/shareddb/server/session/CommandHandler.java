@@ -16,6 +16,7 @@ import io.shareddb.replication.engine.StatementPolicy;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.cluster.LocalEngine;
 import io.shareddb.server.error.ProxyErrors;
+import io.shareddb.server.routing.DumpedClusterTables;
 import io.shareddb.server.routing.KillStatement;
 import io.shareddb.server.routing.ProxyStatement;
 import io.shareddb.server.routing.ReadHint;
@@ -174,6 +175,10 @@ final class CommandHandler implements CommandStream.Sink {
         if (session.isReadOnly() && !ReadOnlyRules.allow(sql, backslashEscapes())) {
             packet.release();
             session.reply(ProxyErrors.readOnlySession());
+            return;
+        }
+        if (DumpedClusterTables.matches(sql, session.state().journal().database())) {
+            query(StatementText.replaced(packet, text.get(), DumpedClusterTables.REPLACEMENT));
             return;
         }
         Optional<String> shape = backslashEscapes() ? StatementShapes.of(sql) : Optional.empty();

@@ -74,9 +74,10 @@ final class RefusedStatements {
             new Variable("OFFLINE_MODE", NONE, STOP));
 
     /** Tables of the engine's own that replication lives on. */
-    private static final Set<String> TABLES = Set.of("GTID_SLAVE_POS");
+    private static final Set<String> TABLES = Set.of("GTID_SLAVE_POS", "SHAREDDB_VARIABLES");
 
-    private static final String TABLE_REASON = "the table holds the engine's place in the cluster's history";
+    private static final String TABLE_REASON =
+            "the cluster keeps the engine's place in its history, or its settings, there";
 
     /**
      * Text without any of these holds nothing of the above. In lower case; each entry of the tables contains one, and a
@@ -110,7 +111,8 @@ final class RefusedStatements {
             "kill",
             "mysql",
             "privileges",
-            "shareddb_operator");
+            "shareddb_operator",
+            "shareddb_variables");
 
     static final RefusalTable TABLE = new RefusalTable(STATEMENTS, VARIABLES, TABLES, TABLE_REASON, HINTS);
 

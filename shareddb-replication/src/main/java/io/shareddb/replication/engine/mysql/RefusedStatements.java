@@ -129,13 +129,19 @@ final class RefusedStatements {
             "import",
             "mysql",
             "privileges",
-            "shareddb_operator");
+            "shareddb_operator",
+            "shareddb_variables");
 
     static final RefusalTable TABLE = new RefusalTable(
             STATEMENTS,
             VARIABLES,
-            Set.of("GTID_EXECUTED", "SLAVE_MASTER_INFO", "SLAVE_RELAY_LOG_INFO", "SLAVE_WORKER_INFO"),
-            "the table holds the engine's place in the cluster's history",
+            Set.of(
+                    "GTID_EXECUTED",
+                    "SLAVE_MASTER_INFO",
+                    "SLAVE_RELAY_LOG_INFO",
+                    "SLAVE_WORKER_INFO",
+                    "SHAREDDB_VARIABLES"),
+            "the cluster keeps the engine's place in its history, or its settings, there",
             HINTS);
 
     private RefusedStatements() {}
