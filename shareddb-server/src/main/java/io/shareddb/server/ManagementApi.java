@@ -1,5 +1,6 @@
 package io.shareddb.server;
 
+import io.shareddb.api.audit.AuditWriter;
 import io.shareddb.api.cluster.HttpPeerClient;
 import io.shareddb.api.data.DataEndpoints;
 import io.shareddb.api.data.SqlConnections;
@@ -43,8 +44,9 @@ import javax.net.ssl.SSLContext;
  *
  * @param server listens already
  * @param monitor is the node's to start
+ * @param audit records changes
  */
-record ManagementApi(ManagementServer server, ClusterMonitor monitor) {
+record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWriter audit) {
     private static final Duration HISTORY_PATIENCE = Duration.ofSeconds(2);
 
     /**
@@ -149,7 +151,10 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor) {
                 ManagementApi.class.getClassLoader(),
                 nodes,
                 features);
-        return new ManagementApi(cleanup.add("management API", server), cluster.monitor());
+        return new ManagementApi(
+                cleanup.add("management API", server),
+                cluster.monitor(),
+                access.access().audit().orElseThrow());
     }
 
     private static SqlConnections connections(Node node, Cleanup cleanup) {

@@ -1,5 +1,6 @@
 package io.shareddb.server;
 
+import io.shareddb.api.audit.AuditWriter;
 import io.shareddb.cluster.peer.Failures;
 import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.cluster.peer.PasswordResult;
@@ -21,6 +22,7 @@ final class PasswordDesk implements AutoCloseable {
     private static final int LIMIT_SECONDS = 25;
 
     private final PasswordInbox inbox;
+    private final AuditWriter audit;
     private final Function<PasswordRequest, CompletionStage<PasswordResult>> operation;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread made = new Thread(task, "password-requests");
@@ -28,7 +30,11 @@ final class PasswordDesk implements AutoCloseable {
         return made;
     });
 
-    PasswordDesk(PasswordInbox inbox, Function<PasswordRequest, CompletionStage<PasswordResult>> operation) {
+    PasswordDesk(
+            PasswordInbox inbox,
+            Function<PasswordRequest, CompletionStage<PasswordResult>> operation,
+            AuditWriter audit) {
+        this.audit = audit;
         this.inbox = inbox;
         this.operation = operation;
         var unused = thread.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
@@ -52,6 +58,7 @@ final class PasswordDesk implements AutoCloseable {
                     .toCompletableFuture()
                     .orTimeout(LIMIT_SECONDS, TimeUnit.SECONDS)
                     .join();
+            audit.addLocal("reset-password", (result.created() ? "Create account " : "Reset password of ") + request);
             return new PasswordInbox.Answer(null, result.created());
         } catch (RuntimeException e) {
             return new PasswordInbox.Answer(String.valueOf(Failures.cause(e).getMessage()), false);

@@ -181,9 +181,7 @@ public final class SharedDbNode implements AutoCloseable {
             certificate = clientCertificate();
             proxy = cleanup.add("proxy", startProxy());
             settings.onChange(this::change);
-            cleanup.add(
-                    "password requests",
-                    new PasswordDesk(new PasswordInbox(layout), request -> accounts(known -> known.password(request))));
+
             management = ManagementApi.start(
                     new ManagementApi.Node(
                             settings,
@@ -196,6 +194,12 @@ public final class SharedDbNode implements AutoCloseable {
                             clients,
                             uiTls()),
                     cleanup);
+            cleanup.add(
+                    "password requests",
+                    new PasswordDesk(
+                            new PasswordInbox(layout),
+                            request -> accounts(known -> known.password(request)),
+                            management.audit()));
             cleanup.add(
                     "cluster API",
                     new ClusterServer(address(config.ports().api()), config.nodeName(), trust.tls(), new Cluster()));

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -137,7 +136,7 @@ public final class ApiTokens {
         String id = "t-" + hash.substring(0, 8);
         long now = clock.millis();
         long expires = life == null ? 0 : now + life.toMillis();
-        String granted = scope.name().toLowerCase(Locale.ROOT);
+        String granted = scope.label();
         tables.write(connection -> {
             try (PreparedStatement insert = connection.prepareStatement(
                     "INSERT INTO shareddb.tokens"

@@ -18,7 +18,6 @@ import io.undertow.util.Headers;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -41,7 +40,7 @@ public final class LoginEndpoints implements EndpointGroup {
      */
     record Identity(String user, String scope) {
         Identity(String user, Scope scope) {
-            this(user, scope.name().toLowerCase(Locale.ROOT));
+            this(user, scope.label());
         }
     }
 

@@ -11,7 +11,6 @@ import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +58,7 @@ public final class TokenEndpoints implements EndpointGroup {
         }
         String wanted = body.path("scope").asText("read");
         Scope scope = SCOPES.stream()
-                .filter(known -> known.name().toLowerCase(Locale.ROOT).equals(wanted))
+                .filter(known -> known.label().equals(wanted))
                 .findFirst()
                 .orElseThrow(() -> new ProblemException(Problem.badRequest(
                         "scope: " + wanted + " (expected: secrets, read, write, operate or admin)")));

@@ -44,13 +44,13 @@ public final class AuditEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/audit", Scope.READ, this::page),
+                Endpoint.of("GET", "/v1/audit", Scope.OPERATE, this::page),
                 Endpoint.of(
                         "GET",
                         "/v1/audit/export",
-                        Scope.READ,
+                        Scope.OPERATE,
                         request -> new Response.Streamed("text/plain; charset=utf-8", Map.of(), this::export)),
-                Endpoint.of("POST", "/v1/audit/verify", Scope.READ, request -> verify()));
+                Endpoint.of("POST", "/v1/audit/verify", Scope.OPERATE, request -> verify()));
     }
 
     @Override

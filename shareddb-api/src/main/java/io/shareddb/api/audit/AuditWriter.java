@@ -3,6 +3,8 @@ package io.shareddb.api.audit;
 import io.shareddb.api.http.ProblemException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -50,6 +52,21 @@ public final class AuditWriter implements AutoCloseable {
         if (!spool.add(entry)) {
             log.error("the audit log lacks an entry, which stands above: too many wait already");
         }
+    }
+
+    /** Records a change that somebody made through the node's directory instead of the API. */
+    public void addLocal(String command, String action) {
+        add(new AuditEntry(
+                0,
+                Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
+                "local",
+                "",
+                "shareddb",
+                node,
+                action,
+                "done",
+                null,
+                command));
     }
 
     String node() {

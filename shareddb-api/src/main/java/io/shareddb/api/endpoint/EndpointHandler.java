@@ -171,7 +171,9 @@ public final class EndpointHandler implements HttpHandler {
                 403,
                 "scope",
                 "Not allowed",
-                caller.name() + " may " + caller.scope() + " only (needed: " + endpoint.scope() + ")"));
+                caller.name() + " has the scope " + caller.scope().label() + " (needed: "
+                        + endpoint.scope().label() + ")",
+                "Use a token with that scope, or an account with SUPER or ALL PRIVILEGES."));
     }
 
     /** Pages of other sites can send no type but those of forms without asking first, which is not answered. */

@@ -1,12 +1,14 @@
 package io.shareddb.api.endpoint;
 
+import java.util.Locale;
+
 /** What a caller may do; each includes those before it, but for {@link #SECRETS}. */
 public enum Scope {
     /** Whatever needs no login. */
     NONE,
     /** Read secrets, and nothing else: for applications. */
     SECRETS,
-    /** Look at everything but secrets. */
+    /** Look at everything but secrets, the history and the audit log. */
     READ,
     /** Write data. Each database account may do that here, as far as the database lets it. */
     WRITE,
@@ -17,5 +19,10 @@ public enum Scope {
 
     public boolean includes(Scope other) {
         return other == SECRETS ? this == SECRETS || this == ADMIN : compareTo(other) >= 0;
+    }
+
+    /** As the API writes it. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
     }
 }

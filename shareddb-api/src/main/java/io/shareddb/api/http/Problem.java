@@ -31,7 +31,7 @@ public record Problem(
     /** The same as {@link #code}, in the form that the standard asks for. */
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     public String type() {
-        return "urn:shareddb:" + code;
+        return "urn:shareddb:" + code.replace(' ', '-');
     }
 
     /** The same with advice. */

@@ -175,7 +175,8 @@ final class ClusterChanges {
                 progress.phase(
                         known.get().reason().isEmpty()
                                 ? "The node is " + known.get().state()
-                                : known.get().reason());
+                                : known.get().id() + " is joining and reports: "
+                                        + known.get().reason());
                 Double percent = known.get().copyPercent();
                 if (percent != null) {
                     progress.percent(percent);

@@ -208,7 +208,11 @@ public final class ClusterMonitor implements AutoCloseable {
         Map<String, Double> all = new LinkedHashMap<>();
         long seq = Long.parseLong(now.committedSeq());
         all.put("writes", seqBefore < 0 ? 0.0 : Double.valueOf(Math.max(0, seq - seqBefore) / seconds));
-        seqBefore = seq;
+        seqBefore = now.node(now.answeredBy())
+                        .filter(node -> node.state().equals("STARTING"))
+                        .isPresent()
+                ? -1
+                : seq; // what a starting node learns is no rate
         double reads = 0;
         for (NodeView node : now.nodes()) {
             reads += node.readsPerSecond() == null ? 0 : node.readsPerSecond();

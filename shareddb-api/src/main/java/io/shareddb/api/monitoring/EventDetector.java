@@ -29,9 +29,6 @@ final class EventDetector {
 
     private static final String NO_ANSWER = "does not answer";
 
-    /** What a leader says that is stopped in order. */
-    private static final String STOPS = "stops";
-
     private final EventLog log;
     private final Clock clock;
     private final Map<String, Phase> phases = new HashMap<>(); // by node
@@ -230,10 +227,10 @@ final class EventDetector {
         } else if (order.isPresent()) {
             why = " (" + order.get().kind() + " from " + former + ")";
         } else if (trouble.isEmpty()) {
-            why = " after " + former;
+            why = " after " + former + " handed over or lost its majority";
         } else {
             why = " (" + former + " " + trouble + ")";
-            level = trouble.equals(STOPS) ? "info" : "error";
+            level = trouble.equals(NodeView.STOPS) || trouble.equals(NodeView.WAS_STOPPED) ? "info" : "error";
         }
         String detail =
                 order.map(operation -> "Requested by " + operation.by() + ". ").orElse("") + "It took writes "
@@ -254,7 +251,7 @@ final class EventDetector {
     /** What has become of the former leader since; empty if it is well. */
     private static String trouble(NodeView former, Instant changed) {
         if (former.state().equals(NodeView.UNREACHABLE)) {
-            return NO_ANSWER;
+            return former.reason().equals(NodeView.WAS_STOPPED) ? NodeView.WAS_STOPPED : NO_ANSWER;
         }
         String started = former.startedAt();
         if (started != null && Instant.parse(started).isAfter(changed.minusSeconds(2))) {

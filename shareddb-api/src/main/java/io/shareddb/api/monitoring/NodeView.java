@@ -72,6 +72,12 @@ public record NodeView(
     /** The state of a node that does not answer. */
     public static final String UNREACHABLE = "UNREACHABLE";
 
+    /** The reason that a node gives while it is stopped in order. */
+    static final String STOPS = "stops";
+
+    /** The reason of a node that does not answer, and said that last. */
+    static final String WAS_STOPPED = "was stopped";
+
     /**
      * The disk of its data directory.
      *
@@ -129,7 +135,14 @@ public record NodeView(
                             status.reason(),
                             age,
                             heard)
-                    : view(peer.member(), status, UNREACHABLE, "none", peer.problem(), age, heard.lost());
+                    : view(peer.member(), status, UNREACHABLE, "none", absence(peer), age, heard.lost());
+        }
+
+        private static String absence(PeerStatus peer) {
+            NodeStatus last = peer.lastKnown();
+            boolean stopped = last != null
+                    && (last.state() == NodeState.STOPPED || last.reason().equals(STOPS));
+            return stopped ? WAS_STOPPED : peer.problem();
         }
 
         private NodeView view(

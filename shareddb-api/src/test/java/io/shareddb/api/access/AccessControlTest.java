@@ -298,7 +298,7 @@ class AccessControlTest {
                 .isEqualTo(204);
         HttpResponse<String> refused = send(nodes.get(0), "POST", "/v1/operate", "", "Authorization", app);
         assertThat(refused.statusCode()).isEqualTo(403);
-        assertThat(refused.body()).contains("app may WRITE only (needed: OPERATE)");
+        assertThat(refused.body()).contains("app has the scope write (needed: operate)");
         assertThat(status(nodes.get(0), "POST", "/v1/operate", "Authorization", basic("root", "right")))
                 .isEqualTo(204);
     }

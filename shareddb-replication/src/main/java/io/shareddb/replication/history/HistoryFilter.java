@@ -1,5 +1,6 @@
 package io.shareddb.replication.history;
 
+import java.util.regex.Pattern;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -23,6 +24,8 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
     /** The cluster's own database, with its audit log: left out unless a table of it is asked for. */
     private static final String OWN = "shareddb.";
 
+private static final Pattern OWN_DEFINITION = Pattern.compile("CREATE (TABLE|DATABASE) IF NOT EXISTS shareddb(\\.|$)");
+
     boolean matches(TransactionOverview transaction) {
         return (table.isPresent() || !isOwn(transaction))
                 && rowsMatch(transaction)
@@ -30,8 +33,10 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
     }
 
     private static boolean isOwn(TransactionOverview transaction) {
-        return !transaction.tables().isEmpty()
-                && transaction.tables().stream()
+        if (transaction.tables().isEmpty()) {
+ return transaction.statements().stream().anyMatch(statement -> OWN_DEFINITION.matcher(statement.text()).lookingAt());
+}
+return transaction.tables().stream()
                         .allMatch(changed -> changed.name().startsWith(OWN));
     }
 

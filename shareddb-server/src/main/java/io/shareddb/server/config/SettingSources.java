@@ -11,10 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Settings as text, and where each was given: flags come before the environment, which comes before the file. Immutable. */
 public final class SettingSources {
+    /** The command line reads these, often in the shell from which nodes are started. */
+    private static final Set<String> OF_CLIENTS =
+            Set.of("SHAREDDB_URL", "SHAREDDB_TOKEN", "SHAREDDB_USER", "SHAREDDB_PASSWORD", "SHAREDDB_PROFILE");
+
     private final Map<Setting, String> values = new EnumMap<>(Setting.class);
     private final Map<Setting, String> sources = new EnumMap<>(Setting.class);
     private final List<String> problems = new ArrayList<>();
@@ -73,8 +78,9 @@ public final class SettingSources {
             Optional<Setting> setting = Setting.ofVariable(variable);
             if (setting.isPresent()) {
                 addVariable(setting.get(), variable, value.strip());
-            } else if (variable.startsWith(Setting.PREFIX)
-                    || Misspelling.of(variable).isPresent()) {
+            } else if (!OF_CLIENTS.contains(variable)
+                    && (variable.startsWith(Setting.PREFIX)
+                            || Misspelling.of(variable).isPresent())) {
                 unknown(variable, Misspelling.of(variable).map(Setting::name));
             }
         });

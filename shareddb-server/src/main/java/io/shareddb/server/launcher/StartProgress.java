@@ -90,7 +90,10 @@ final class StartProgress {
     private static String ownState(NodePlan node, JsonNode cluster) {
         for (JsonNode other : cluster.path("nodes")) {
             if (other.path("ui").asText().endsWith(":" + node.uiPort())) {
-                return other.path("state").asText();
+                String state = other.path("state").asText();
+                return state.equals("FAILED")
+                        ? state + ": " + other.path("reason").asText()
+                        : state;
             }
         }
         return "forming the cluster";

@@ -157,8 +157,19 @@ class NodeConfigTest {
     @Test
     void variablesOfOthersAreSkipped() {
         Map<String, String> environment = new HashMap<>(ALONE);
-        environment.putAll(
-                Map.of("PATH", "/bin", "DB_HOST", "x", "DB_SERVICE_PORT", "1", "PEER", "x", "LOGFILES", "x"));
+        environment.putAll(Map.of(
+                "PATH",
+                "/bin",
+                "DB_HOST",
+                "x",
+                "DB_SERVICE_PORT",
+                "1",
+                "PEER",
+                "x",
+                "LOGFILES",
+                "x",
+                "SHAREDDB_URL",
+                "x"));
 
         assertThat(NodeConfig.read(environment, Map.of()).cluster().size()).isEqualTo(1);
     }

@@ -145,6 +145,8 @@ class ApiAccessIT {
         assertThat(send(follower, "POST", "/v1/cluster/switchover", "{}", basic("app", "x"))
                         .statusCode())
                 .isEqualTo(403);
+        assertThat(send(follower, "GET", "/v1/audit", "", basic("app", "x")).statusCode())
+                .isEqualTo(403);
         for (String user : List.of("far", "locked", "nobody")) {
             assertThat(send(follower, "GET", "/v1/session", "", basic(user, "x"))
                             .statusCode())
@@ -392,5 +394,25 @@ class ApiAccessIT {
         json(leader, "PUT", "/v1/secrets/marker", "{\"value\":\"x\"}", ROOT);
 
         assertThat(audit("/v1/secrets/marker")).containsOnlyOnce("name=line?break");
+    }
+
+    @Test
+    void dumpReplacesNeitherTokensNorGlobalVariables() throws Exception {
+        json(leader, "POST", "/v1/tokens", "{\"name\":\"present\"}", ROOT);
+        sql(
+                "/*!40000 DROP DATABASE IF EXISTS `shareddb`*/",
+                "USE `shareddb`",
+                "DROP TABLE IF EXISTS `tokens`",
+                "CREATE TABLE `tokens` (id INT)",
+                "LOCK TABLES `tokens` WRITE",
+                "INSERT INTO `tokens` VALUES ('t-1','revoked','admin','00','root',1,NULL,NULL)",
+                "UNLOCK TABLES",
+                "USE `mysql`",
+                "DROP TABLE IF EXISTS `shareddb_variables`",
+                "SELECT * FROM shareddb_variables");
+
+        assertThat(send(leader, "GET", "/v1/tokens", "", ROOT).body())
+                .contains("present")
+                .doesNotContain("revoked");
     }
 }

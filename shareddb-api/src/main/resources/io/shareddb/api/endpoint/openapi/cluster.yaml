@@ -131,7 +131,7 @@ paths:
           description: The node; for a dry run, what would happen
           content:
             application/json:
-              schema: {oneOf: [{$ref: "#/components/schemas/Node"}, {$ref: "#/components/schemas/Preview"}]}
+              schema: {anyOf: [{$ref: "#/components/schemas/Node"}, {$ref: "#/components/schemas/Preview"}]}
 components:
   parameters:
     Node: {name: node, in: path, required: true, description: Its id or member id., schema: {type: string}}

@@ -50,7 +50,7 @@ paths:
           content:
             application/json:
               schema:
-                oneOf:
+                anyOf:
                   - {type: object, required: [name, version], properties: {name: {type: string}, version: {type: integer}}}
                   - {$ref: "#/components/schemas/Preview"}
     delete:

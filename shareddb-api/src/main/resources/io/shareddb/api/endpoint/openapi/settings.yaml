@@ -40,13 +40,13 @@ paths:
           content:
             application/json:
               schema:
-                oneOf:
-                  - {$ref: "#/components/schemas/Preview"}
+                anyOf:
                   - type: object
                     required: [changed, missing]
                     properties:
                       changed: {type: object, additionalProperties: {type: string}, description: All settings that differ from what nodes were started with.}
                       missing: {type: array, items: {type: string}, description: Nodes that get it when they are back.}
+                  - {$ref: "#/components/schemas/Preview"}
   /v1/access:
     get:
       summary: Who may connect, and the certificates

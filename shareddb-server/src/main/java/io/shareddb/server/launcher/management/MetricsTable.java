@@ -20,7 +20,7 @@ final class MetricsTable {
         columns.add(Column.of("TIME", "/time").as(io.shareddb.server.launcher.terminal.Figures::time));
         List<String> names = new ArrayList<>();
         answer.path("series").fieldNames().forEachRemaining(names::add);
-        names.forEach(name -> columns.add(Column.of(name.toUpperCase(Locale.ROOT), "/" + name)));
+        names.forEach(name -> columns.add(Column.of(heading(name), "/" + name)));
         ArrayNode rows = ManagementClient.JSON.createArrayNode();
         JsonNode times = answer.path("times");
         for (int i = 0; i < times.size(); i++) {
@@ -31,5 +31,14 @@ final class MetricsTable {
             }
         }
         output.list(answer, rows, columns);
+    }
+
+    private static String heading(String series) {
+        return series.toUpperCase(Locale.ROOT)
+                + switch (series) {
+                    case "writes", "reads" -> "/S";
+                    case "p50", "p99" -> " MS";
+                    default -> " BEHIND";
+                };
     }
 }
