@@ -147,6 +147,9 @@ public final class MySqlExternalDialect implements ExternalDialect {
                 session.execute("SET GLOBAL super_read_only=0"); // read_only stays
             }
             try {
+                // Not by DROP USER: with its first account the session would lose the right to drop the second one.
+                session.execute("DELETE FROM mysql.user WHERE User = " + Quoting.string(operator.user()));
+                session.execute("FLUSH PRIVILEGES");
                 makeOperator(session, operator, hosts);
             } finally {
                 if (follows) {
