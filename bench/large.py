@@ -43,7 +43,12 @@ def start(directory, nodes, engine, processes, *more):
         processes.append(subprocess.Popen(
             [HOME / "shareddb", "up", "--nodes", str(nodes), "--dir", directory, "--password", PASSWORD, *engine, *more,
              "--mysql-port", str(MYSQL), "--ui-port", str(UI), "--api-port", str(API)], stdout=log, stderr=log))
-    return await_state({f"node{n + 1}": READY for n in range(nodes)}, 300, processes)
+    for _ in range(600):
+        ready = await_state({f"node{n + 1}": READY for n in range(nodes)}, 300, processes)
+        if any(node["state"] == "LEADING" for node in ready.values()):
+            return ready
+        time.sleep(0.1)
+    sys.exit("large: no node leads")
 
 
 def stop(process):

@@ -1,8 +1,8 @@
 package io.shareddb.replication.history;
 
-import java.util.regex.Pattern;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Which transactions are wanted.
@@ -24,7 +24,8 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
     /** The cluster's own database, with its audit log: left out unless a table of it is asked for. */
     private static final String OWN = "shareddb.";
 
-private static final Pattern OWN_DEFINITION = Pattern.compile("CREATE (TABLE|DATABASE) IF NOT EXISTS shareddb(\\.|$)");
+    private static final Pattern OWN_DEFINITION =
+            Pattern.compile("CREATE (TABLE|DATABASE) IF NOT EXISTS shareddb(\\.|$)");
 
     boolean matches(TransactionOverview transaction) {
         return (table.isPresent() || !isOwn(transaction))
@@ -34,10 +35,11 @@ private static final Pattern OWN_DEFINITION = Pattern.compile("CREATE (TABLE|DAT
 
     private static boolean isOwn(TransactionOverview transaction) {
         if (transaction.tables().isEmpty()) {
- return transaction.statements().stream().anyMatch(statement -> OWN_DEFINITION.matcher(statement.text()).lookingAt());
-}
-return transaction.tables().stream()
-                        .allMatch(changed -> changed.name().startsWith(OWN));
+            return transaction.statements().stream()
+                    .anyMatch(statement ->
+                            OWN_DEFINITION.matcher(statement.text()).lookingAt());
+        }
+        return transaction.tables().stream().allMatch(changed -> changed.name().startsWith(OWN));
     }
 
     private boolean rowsMatch(TransactionOverview transaction) {
