@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CsvResultWriter implements ResultWriter {
     private static final String BEGINS_FORMULA = "=+-@\t\r";
+    private static final int PIECE_BYTES = 3 * 1024; // a multiple of three has no padding in base64
 
     private final OutputStream out;
     private final boolean formulas;
@@ -34,7 +36,7 @@ final class CsvResultWriter implements ResultWriter {
     public void begin(List<Column> found) throws IOException {
         columns = found;
         for (int i = 0; i < found.size(); i++) {
-            cell(i, text(found.get(i).name()));
+            cell(i, ColumnForm.TEXT, found.get(i).name().getBytes(StandardCharsets.UTF_8));
         }
         endLine();
     }
@@ -42,35 +44,59 @@ final class CsvResultWriter implements ResultWriter {
     @Override
     public boolean row(List<byte @Nullable []> values) throws IOException {
         for (int i = 0; i < values.size(); i++) {
-            byte[] value = values.get(i);
-            cell(i, value == null ? "" : cell(columns.get(i).form(), value));
+            cell(i, columns.get(i).form(), values.get(i));
         }
         endLine();
         return true;
     }
 
-    private String cell(ColumnForm form, byte[] value) {
-        return switch (form) {
-            case INTEGER, DECIMAL, FLOAT -> new String(value, StandardCharsets.US_ASCII);
-            case BIT -> new BigInteger(1, value).toString();
-            case BINARY -> text(Base64.getEncoder().encodeToString(value));
-            case TEXT, JSON -> text(new String(value, StandardCharsets.UTF_8));
-        };
-    }
-
-    private String text(String value) {
-        boolean formula = !formulas && !value.isEmpty() && BEGINS_FORMULA.indexOf(value.charAt(0)) >= 0;
-        String shown = formula ? "'" + value : value;
-        boolean plain =
-                !shown.isEmpty() && shown.chars().noneMatch(c -> c == '"' || c == ',' || c == '\r' || c == '\n');
-        return plain ? shown : "\"" + shown.replace("\"", "\"\"") + "\"";
-    }
-
-    private void cell(int index, String value) throws IOException {
+    /** Makes no copy of text or bytes, which may take megabytes. */
+    private void cell(int index, ColumnForm form, byte @Nullable [] value) throws IOException {
         if (index > 0) {
             out.write(',');
         }
-        out.write(value.getBytes(StandardCharsets.UTF_8));
+        if (value == null) {
+            return;
+        }
+        switch (form) {
+            case INTEGER, DECIMAL, FLOAT -> out.write(value);
+            case BIT -> out.write(new BigInteger(1, value).toString().getBytes(StandardCharsets.US_ASCII));
+            case BINARY -> {
+                text(base64(value, 0));
+                for (int from = PIECE_BYTES; from < value.length; from += PIECE_BYTES) {
+                    out.write(base64(value, from));
+                }
+            }
+            case TEXT, JSON -> text(value);
+        }
+    }
+
+    private static byte[] base64(byte[] value, int from) {
+        return Base64.getEncoder().encode(Arrays.copyOfRange(value, from, Math.min(value.length, from + PIECE_BYTES)));
+    }
+
+    private void text(byte[] value) throws IOException {
+        boolean quoted = value.length == 0;
+        for (byte c : value) {
+            quoted |= c == '"' || c == ',' || c == '\r' || c == '\n';
+        }
+        if (quoted) {
+            out.write('"');
+        }
+        if (!formulas && value.length > 0 && BEGINS_FORMULA.indexOf(value[0]) >= 0) {
+            out.write('\'');
+        }
+        int from = 0;
+        for (int i = 0; i < value.length; i++) {
+            if (value[i] == '"') {
+                out.write(value, from, i + 1 - from);
+                from = i; // so that it is written twice
+            }
+        }
+        out.write(value, from, value.length - from);
+        if (quoted) {
+            out.write('"');
+        }
     }
 
     private void endLine() throws IOException {

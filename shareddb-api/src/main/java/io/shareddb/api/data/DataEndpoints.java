@@ -10,7 +10,6 @@ import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.sql.SQLException;
@@ -30,8 +29,8 @@ public final class DataEndpoints implements EndpointGroup {
 
     private static final int USUAL_ROWS = 1000;
 
-    /** One document is made in memory; longer results come line by line. */
-    private static final long MAX_DOCUMENT_BYTES = 16 << 20;
+    /** One document is complete before it is sent; longer results come line by line. */
+    private static final long MAX_DOCUMENT_BYTES = 64 << 20;
 
     private final SqlConnections connections;
 
@@ -53,9 +52,7 @@ public final class DataEndpoints implements EndpointGroup {
                         Scope.READ,
                         reading((session, request) ->
                                 Response.json(table(session, request).withForeignKeys(session.connection())))),
-                Endpoint.of("GET", TABLE + "/rows", Scope.READ, reading((session, request) -> RowPage.of(
-                                table(session, request), request)
-                        .read(session))),
+                Endpoint.of("GET", TABLE + "/rows", Scope.READ, reading(DataEndpoints::rows)),
                 Endpoint.of(
                         "POST",
                         TABLE + "/rows",
@@ -152,6 +149,11 @@ public final class DataEndpoints implements EndpointGroup {
         return value;
     }
 
+    private static Response rows(SqlSession session, Request request) throws SQLException, IOException {
+        RowPage page = RowPage.of(table(session, request), request);
+        return watched(request, session, () -> SpooledDocument.of(out -> page.write(session, out)));
+    }
+
     private static Response update(SqlSession session, Request request) throws SQLException, IOException {
         JsonNode body = Values.read(request.body());
         TableStructure table = table(session, request);
@@ -177,12 +179,10 @@ public final class DataEndpoints implements EndpointGroup {
         }
         QueryRequest query = QueryRequest.of(request, USUAL_ROWS);
         return with(query.options(), request, (session, same) -> {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-            watched(request, session, () -> {
-                new QueryRun(session, query).execute().writeTo(new JsonResultWriter(bytes, false, MAX_DOCUMENT_BYTES));
-                return bytes;
-            });
-            return new Response.Whole(200, "application/json", bytes.toByteArray(), Map.of());
+            SpooledDocument.Content result = out -> new QueryRun(session, query)
+                    .execute()
+                    .writeTo(new JsonResultWriter(out, false, MAX_DOCUMENT_BYTES));
+            return watched(request, session, () -> SpooledDocument.of(result));
         });
     }
 

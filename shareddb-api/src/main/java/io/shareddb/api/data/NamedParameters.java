@@ -86,7 +86,7 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
     }
 
     /** Where quoted text or a comment that begins at {@code at} ends; {@code at} if none does. */
-    private static int endOfLiteral(String sql, int at) {
+    static int endOfLiteral(String sql, int at) {
         char c = sql.charAt(at);
         if (c == '\'' || c == '"' || c == '`') {
             int end = at + 1;

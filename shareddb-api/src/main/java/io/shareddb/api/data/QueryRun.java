@@ -49,7 +49,7 @@ final class QueryRun {
         PreparedStatement statement =
                 session.connection().prepareStatement(request.statement().sql(), Statement.RETURN_GENERATED_KEYS);
         request.statement().bind(statement);
-        boolean rows = statement.execute();
+        boolean rows = execute(statement);
         return writer -> {
             try (statement) {
                 if (rows) {
@@ -61,6 +61,15 @@ final class QueryRun {
                 }
             }
         };
+    }
+
+    private boolean execute(PreparedStatement statement) throws SQLException {
+        try {
+            return statement.execute();
+        } catch (SQLException e) {
+            SqlProblems.checkFirstWord(request.statement().sql(), e);
+            throw e;
+        }
     }
 
     private static @Nullable String insertId(Statement statement) throws SQLException {

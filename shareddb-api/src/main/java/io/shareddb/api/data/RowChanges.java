@@ -2,7 +2,6 @@ package io.shareddb.api.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.api.http.Problem;
@@ -23,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** Changes of single rows, each a transaction of its own. One thread. */
 final class RowChanges {
     private static final String FOR_UPDATE = " FOR UPDATE";
+
+    /** No request holds a value so long, so that the rest need not be read to see that it differs. */
+    private static final int COMPARED_LENGTH = 1 << 20;
 
     private final SqlSession session;
     private final TableStructure table;
@@ -137,7 +139,7 @@ final class RowChanges {
     private ObjectNode lock(RowKey key, List<TableStructure.Field> columns) throws SQLException, IOException {
         String selected = columns.isEmpty()
                 ? "1"
-                : columns.stream().map(column -> Sql.name(column.name())).collect(Collectors.joining(", "));
+                : columns.stream().map(RowChanges::compared).collect(Collectors.joining(", "));
         try (PreparedStatement statement = session.connection()
                 .prepareStatement(
                         "SELECT " + selected + " FROM " + table.sqlName() + " WHERE " + key.condition() + FOR_UPDATE)) {
@@ -152,18 +154,17 @@ final class RowChanges {
                 }
                 ObjectNode current = ClusterJson.mapper().createObjectNode();
                 for (int i = 0; i < columns.size(); i++) {
-                    current.set(columns.get(i).name(), json(columns.get(i).form(), row.getBytes(i + 1)));
+                    current.set(
+                            columns.get(i).name(), Values.json(columns.get(i).form(), row.getBytes(i + 1)));
                 }
                 return current;
             }
         }
     }
 
-    private static JsonNode json(ColumnForm form, byte @Nullable [] value) throws IOException {
-        try (TokenBuffer buffer = new TokenBuffer(ClusterJson.mapper(), false)) {
-            Values.write(buffer, form, value);
-            return ClusterJson.mapper().readTree(buffer.asParser());
-        }
+    private static String compared(TableStructure.Field column) {
+        String name = Sql.name(column.name());
+        return column.holdsLongValues() ? "LEFT(" + name + ", " + COMPARED_LENGTH + ")" : name;
     }
 
     /** Numbers may come as strings, and the other way round. */

@@ -2,16 +2,15 @@ package io.shareddb.api.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.shareddb.api.endpoint.Request;
-import io.shareddb.api.endpoint.Response;
 import io.shareddb.cluster.member.ClusterJson;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param filter which ones; empty for all
  * @param after behind which row; empty for the first
  * @param offset how many more to pass over
+ * @param maxValueBytes of longer values only the beginning is read; 0 for whole values
  */
 record RowPage(
         TableStructure table,
@@ -29,12 +29,16 @@ record RowPage(
         RowOrder order,
         Optional<RowOrder.Condition> after,
         int offset,
-        int limit) {
+        int limit,
+        int maxValueBytes) {
     private static final int USUAL_LIMIT = 100;
     private static final int MAX_LIMIT = 10_000;
 
-    /** Rows of long values end a page earlier, so that they do not take the heap. */
+    /** Rows of long values end a page earlier. */
     private static final int MAX_BYTES = 8 << 20;
+
+    /** Characters or bytes that are shown of a value that is too long. */
+    private static final int BEGINNING = 256;
 
     /** Tables of about so many rows are counted; of larger ones the engine's estimate is told. */
     private static final int COUNTED_ROWS = 10_000;
@@ -47,7 +51,8 @@ record RowPage(
                 order,
                 request.query("after").map(order::after),
                 request.query("offset", 0, 0, Integer.MAX_VALUE),
-                request.query("limit", USUAL_LIMIT, 1, MAX_LIMIT));
+                request.query("limit", USUAL_LIMIT, 1, MAX_LIMIT),
+                request.query("maxValueBytes", 0, 0, Integer.MAX_VALUE));
     }
 
     private String sql(String what) {
@@ -68,8 +73,8 @@ record RowPage(
         }
     }
 
-    Response read(SqlSession session) throws SQLException, IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    void write(SqlSession session, OutputStream document) throws SQLException, IOException {
+        CountingStream bytes = new CountingStream(document);
         try (JsonGenerator out = ClusterJson.mapper().createGenerator(bytes)) {
             out.writeStartObject();
             out.writeObjectField(
@@ -77,50 +82,70 @@ record RowPage(
                     table.columns().stream()
                             .map(column -> new Column(column.name(), column.type()))
                             .toList());
-            Optional<String> next = rows(session, out, bytes);
+            rows(session, out, bytes);
             SqlSession.Origin origin = session.origin();
             count(session, out);
-            out.writeStringField("next", next.orElse(null));
             out.writeStringField("seq", origin.seq());
             out.writeEndObject();
         }
-        return new Response.Whole(200, "application/json", bytes.toByteArray(), Map.of());
     }
 
-    /** Returns the place of the last row if there are more. */
-    private Optional<String> rows(SqlSession session, JsonGenerator out, ByteArrayOutputStream bytes)
-            throws SQLException, IOException {
-        List<TableStructure.Field> columns = table.columns();
-        String sql = sql(columns.stream().map(column -> Sql.name(column.name())).collect(Collectors.joining(", ")))
+    private boolean mayCut(TableStructure.Field column) {
+        return maxValueBytes > 0 && column.holdsLongValues() && !table.key().contains(column.name());
+    }
+
+    /** A column that may be cut is followed by its length. */
+    private String selected(TableStructure.Field column) {
+        String name = Sql.name(column.name());
+        return mayCut(column)
+                ? String.format(
+                        Locale.ROOT,
+                        "LEFT(%1$s, IF(LENGTH(%1$s) > %2$d, %3$d, %2$d)), LENGTH(%1$s)",
+                        name,
+                        maxValueBytes,
+                        BEGINNING)
+                : name;
+    }
+
+    /** Writes the rows, whether there are more, and the place of the last one. */
+    private void rows(SqlSession session, JsonGenerator out, CountingStream bytes) throws SQLException, IOException {
+        String sql = sql(table.columns().stream().map(this::selected).collect(Collectors.joining(", ")))
                 + order.clause() + " LIMIT " + (limit + 1L) + " OFFSET " + offset;
-        List<byte @Nullable []> last = List.of();
-        boolean more = false;
+        Optional<String> place = Optional.empty();
+        boolean more;
         out.writeArrayFieldStart("rows");
         try (PreparedStatement statement = session.connection().prepareStatement(sql)) {
             bind(statement);
             try (ResultSet rows = statement.executeQuery()) {
                 int count = 0;
-                while (!more && rows.next()) {
-                    out.flush();
-                    more = count++ == limit || bytes.size() > MAX_BYTES;
-                    if (!more) {
-                        last = write(out, rows, columns);
-                    }
+                while (count++ < limit && bytes.count() <= MAX_BYTES && rows.next()) {
+                    place = order.place(writeRow(out, rows));
                 }
+                more = rows.next();
             }
         }
         out.writeEndArray();
-        return more ? order.place(last) : Optional.empty();
+        out.writeBooleanField("more", more);
+        out.writeStringField("next", more ? place.orElse(null) : null);
     }
 
-    private static List<byte @Nullable []> write(JsonGenerator out, ResultSet rows, List<TableStructure.Field> columns)
-            throws SQLException, IOException {
-        List<byte @Nullable []> row = new ArrayList<>(columns.size());
+    private List<byte @Nullable []> writeRow(JsonGenerator out, ResultSet rows) throws SQLException, IOException {
+        List<byte @Nullable []> row = new ArrayList<>();
+        int index = 1;
         out.writeStartArray();
-        for (int i = 0; i < columns.size(); i++) {
-            byte[] value = rows.getBytes(i + 1);
+        for (TableStructure.Field column : table.columns()) {
+            byte[] value = rows.getBytes(index++);
+            long length = mayCut(column) ? rows.getLong(index++) : 0;
             row.add(value);
-            Values.write(out, columns.get(i).form(), value);
+            if (length > maxValueBytes) {
+                out.writeStartObject();
+                out.writeFieldName("beginning");
+                Values.write(out, column.form(), value);
+                out.writeNumberField("bytes", length);
+                out.writeEndObject();
+            } else {
+                Values.write(out, column.form(), value);
+            }
         }
         out.writeEndArray();
         return row;

@@ -19,7 +19,25 @@ final class SqlProblems {
     private SqlProblems() {}
 
     static ProblemException of(SQLException error) {
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ProblemException refusal) { // of the session, which the driver has wrapped
+                return refusal;
+            }
+        }
         return new ProblemException(problem(error));
+    }
+
+    /** Ends the request with a syntax error if {@code sql} was refused as a write, but is no statement at all. */
+    static void checkFirstWord(String sql, SQLException error) {
+        if (error.getErrorCode() == READ_ONLY_TRANSACTION) {
+            StatementKeywords.unknownFirstWord(sql).ifPresent(word -> {
+                throw new ProblemException(new Problem(
+                        400,
+                        "ERROR " + SYNTAX + " (42000)",
+                        "You have an error in your SQL syntax",
+                        "no statement begins with '" + word + "'"));
+            });
+        }
     }
 
     static Problem problem(SQLException error) {

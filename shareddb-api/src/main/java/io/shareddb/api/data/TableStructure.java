@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,11 @@ record TableStructure(
         @JsonIgnore
         ColumnForm form() {
             return ColumnForm.of(type);
+        }
+
+        /** Whether it is of the types for long values. */
+        boolean holdsLongValues() {
+            return Stream.of("text", "blob", "json").anyMatch(type.split("[( ]", 2)[0]::endsWith);
         }
     }
 

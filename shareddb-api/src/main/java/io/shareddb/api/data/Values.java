@@ -6,12 +6,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Values {
     static final String BASE64 = "base64";
 
+    private static final int PIECE_CHARACTERS = 4096;
     private static final BigInteger LARGEST_NUMBER = BigInteger.TWO.pow(53);
     private static final int LARGEST_EXPONENT = 400; // of what a column can hold; text of others would take the heap
 
@@ -51,7 +55,16 @@ final class Values {
         throw new ProblemException(Problem.badRequest("the body is no JSON object"));
     }
 
-    /** Writes a value as the engine sent it. */
+    /** A value as {@link #write} writes it. */
+    static JsonNode json(ColumnForm form, byte @Nullable [] value) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator out = EXACT.createGenerator(bytes)) {
+            write(out, form, value);
+        }
+        return EXACT.readTree(bytes.toByteArray());
+    }
+
+    /** Writes a value as the engine sent it. Makes no copy of text or bytes, which may take megabytes. */
     static void write(JsonGenerator out, ColumnForm form, byte @Nullable [] value) throws IOException {
         if (value == null) {
             out.writeNull();
@@ -62,7 +75,7 @@ final class Values {
             case BIT -> writeInteger(out, new BigInteger(1, value));
             case FLOAT -> out.writeNumber(ascii(value));
             case DECIMAL -> out.writeString(ascii(value));
-            case BINARY -> out.writeString(Base64.getEncoder().encodeToString(value));
+            case BINARY -> out.writeBinary(value);
             case JSON, TEXT -> writeText(out, value);
         }
     }
@@ -80,26 +93,29 @@ final class Values {
     }
 
     private static void writeText(JsonGenerator out, byte[] value) throws IOException {
-        String text = text(value);
-        if (text != null) {
-            out.writeString(text);
+        if (isUtf8(value)) {
+            out.writeUTF8String(value, 0, value.length);
         } else {
             out.writeStartObject();
-            out.writeStringField(BASE64, Base64.getEncoder().encodeToString(value));
+            out.writeBinaryField(BASE64, value);
             out.writeEndObject();
         }
     }
 
     /** Null if it is no valid UTF-8. */
     static @Nullable String text(byte[] value) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder() // reports what is malformed
-                    .decode(ByteBuffer.wrap(value))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            return null;
-        }
+        return isUtf8(value) ? new String(value, StandardCharsets.UTF_8) : null;
+    }
+
+    private static boolean isUtf8(byte[] value) {
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder(); // reports what is malformed
+        ByteBuffer bytes = ByteBuffer.wrap(value);
+        CharBuffer piece = CharBuffer.allocate(Math.min(value.length, PIECE_CHARACTERS));
+        CoderResult result;
+        do {
+            result = decoder.decode(bytes, piece.clear(), true);
+        } while (result.isOverflow());
+        return !result.isError();
     }
 
     /**

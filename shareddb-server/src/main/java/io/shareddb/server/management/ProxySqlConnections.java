@@ -32,6 +32,7 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
     private final Naming naming;
     private final Driver driver;
     private final Semaphore free = new Semaphore(MAX_SESSIONS);
+    private final Semaphore largeRows = new Semaphore(1, true);
     private final ScheduledThreadPoolExecutor watch =
             new ScheduledThreadPoolExecutor(WATCH_THREADS, new DefaultThreadFactory("api-statements", true));
 
@@ -84,8 +85,11 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         }
         try {
             Connection connection = connect(caller, options.database(), !options.write());
-            return new ProxySqlSession(
-                    connection, naming, options, watch, () -> connect(caller, "", false), free::release);
+            LargeRowGuard guard = LargeRowGuard.install(connection, largeRows);
+            return new ProxySqlSession(connection, naming, options, watch, () -> connect(caller, "", false), () -> {
+                guard.release();
+                free.release();
+            });
         } catch (SQLException | RuntimeException e) {
             free.release();
             throw e;
@@ -114,6 +118,8 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         properties.setProperty("netTimeoutForStreamingResults", "0"); // a statement more before each one
         properties.setProperty("enableEscapeProcessing", "false");
         properties.setProperty("processEscapeCodesForPrepStmts", "false");
+        // Otherwise the driver refuses writes in a read-only session by itself, without an error number.
+        properties.setProperty("readOnlyPropagatesToServer", "false");
         properties.setProperty("tinyInt1isBit", "false");
         properties.setProperty("yearIsDateType", "false");
         Connection connection = driver.connect(url, properties);

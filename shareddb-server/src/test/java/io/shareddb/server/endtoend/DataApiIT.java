@@ -16,6 +16,10 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
@@ -279,6 +283,53 @@ class DataApiIT {
         assertThat(lines.get(lines.size() - 1)).contains("\"truncated\":false");
         assertThat(lines.size()).isGreaterThan(400_000);
         assertThat(Duration.ofNanos(System.nanoTime() - since)).isLessThan(Duration.ofSeconds(60));
+    }
+
+    @Test
+    void typingErrorIsNotTakenForAWrite() throws Exception {
+        assertProblem(follower.query("{'sql': 'SELEC 1'}"), 400, "ERROR 1064 (42000)");
+        assertProblem(follower.query("{'sql': '/* delete */ (selec 1)'}"), 400, "ERROR 1064 (42000)");
+        assertProblem(follower.query("{'sql': '/* note */ delete FROM shop.t'}"), 403, "read-only");
+        assertProblem(follower.query("{'sql': '/*! CALL */ p()'}"), 403, "read-only");
+    }
+
+    @Test
+    void largeValuesForManyAtOnceFitSmallHeaps() throws Exception {
+        List<Callable<Integer>> requests = new ArrayList<>();
+        for (String form : List.of("application/json", "application/x-ndjson", "text/csv")) {
+            for (String value : List.of("REPEAT(\"€x\", 2500000)", "REPEAT(0xff, 10000000)")) {
+                requests.add(() -> follower.query("{'sql': 'SELECT " + value + "'}", form)
+                        .text()
+                        .getBytes(StandardCharsets.UTF_8)
+                        .length);
+            }
+        }
+        ExecutorService clients = Executors.newCachedThreadPool();
+        try {
+            for (Future<Integer> bytes : clients.invokeAll(requests)) {
+                assertThat(bytes.get()).isGreaterThan(10_000_000);
+            }
+        } finally {
+            clients.shutdownNow();
+        }
+        assertProblem(follower.query("{'sql': 'SELECT REPEAT(0xff, 15000000)'}"), 422, "row-too-large");
+        JsonNode afterwards = good(follower.query("{'sql': 'SELECT REPEAT(\"€😀\", 100000)'}"));
+        assertThat(afterwards.at("/rows/0/0").textValue()).isEqualTo("€😀".repeat(100_000));
+    }
+
+    @Test
+    void pageHoldsTheBeginningOfLongValuesIfAsked() throws Exception {
+        execute(
+                "CREATE TABLE shop.documents (id INT PRIMARY KEY, body TEXT, scan BLOB, tags JSON) CHARSET utf8mb4",
+                "INSERT INTO shop.documents VALUES (1, REPEAT('ä', 501), REPEAT(0xff, 1001), NULL), (2, '', 0xff, '[1]')");
+        JsonNode page = good(follower.get(SHOP + "documents/rows?maxValueBytes=1000&limit=2"));
+        assertThat(page.at("/rows/0/1/beginning").textValue()).isEqualTo("ä".repeat(256));
+        assertThat(page.at("/rows/0/2/bytes").intValue()).isEqualTo(1001);
+        assertThat(page.at("/rows/1").toString()).isEqualTo("[2,\"\",\"/w==\",\"[1]\"]");
+        assertThat(page.path("more").booleanValue()).isFalse();
+        JsonNode whole = good(follower.get(SHOP + "documents/rows?limit=1"));
+        assertThat(whole.at("/rows/0/1").textValue()).hasSize(501);
+        assertThat(whole.path("more").booleanValue()).isTrue();
     }
 
     @Test

@@ -24,6 +24,10 @@ paths:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 100}}
         - {name: offset, in: query, description: "Rows to pass over. Slow far down; use \"after\" there.", schema: {type: integer, minimum: 0, default: 0}}
         - {name: after, in: query, description: "\"next\" of the page before, in the same order. As quick at the end as at the beginning.", schema: {type: string}}
+        - name: maxValueBytes
+          in: query
+          description: 'Longer TEXT, BLOB and JSON values come as {"beginning": …, "bytes": …}. 0 for whole values.'
+          schema: {type: integer, minimum: 0, default: 0}
         - {name: sort, in: query, description: "A column, behind a minus for the last row first. Without it, the key.", schema: {type: string}, example: -id}
         - {name: filter, in: query, description: "column:operator:value with eq, ne, gt, ge, lt, le, contains, starts, null or notnull.", schema: {type: string}, example: "city:eq:Lyon"}
       responses:
@@ -176,12 +180,13 @@ components:
               onUpdate: {type: string}
     RowPage:
       type: object
-      required: [columns, rows, total, estimated, next, seq]
+      required: [columns, rows, total, estimated, more, next, seq]
       properties:
         columns: {type: array, items: {$ref: "#/components/schemas/Column"}}
         rows: {type: array, items: {type: array, items: {$ref: "#/components/schemas/Value"}}}
         total: {type: [integer, "null"], description: Rows of the table; null with a filter}
         estimated: {type: boolean, description: '"total" is the engine''s estimate'}
+        more: {type: boolean, description: Rows follow. A page of long rows ends before its limit.}
         next: {type: [string, "null"], description: 'For "after"; null on the last page, and in an order without places'}
         seq: {$ref: "#/components/schemas/Seq"}
     InsertedRow:
