@@ -1,10 +1,11 @@
 // The HTTP client: sends requests from endpoints.js, keeps answers in components, and listens to the server's event stream.
-import { createStore, useCallback, useEffect, useRef, useState } from './preact.js';
+import { createStore, useCallback, useEffect, useLayoutEffect, useRef, useState } from './preact.js';
 import { setServerTime } from './format.js';
 import { whoAmI } from './endpoints.js';
 import { toQuery } from './router.js';
 
 const SILENCE_MILLIS = 4000; // the stream says something each second
+const RETRY_MILLIS = 3000;
 
 /** crypto.randomUUID() exists only under HTTPS and on localhost. */
 const randomKey = () =>
@@ -14,7 +15,8 @@ const csrfToken = () => document.cookie.match(/(?:^|; )shareddb-csrf=([^;]+)/)?.
 
 /** Comes back to this view after the login. */
 function askForLogin() {
-  if (!location.hash.startsWith('#/login')) location.hash = `#/login${toQuery({ next: location.hash })}`;
+  disconnect();
+  if (!location.hash.startsWith('#/login')) location.replace(`#/login${toQuery({ next: location.hash })}`);
 }
 
 const UNREACHABLE = {
@@ -24,6 +26,10 @@ const UNREACHABLE = {
   detail: 'Check the network, or open these pages on another node.',
 };
 
+function unreachable(error) {
+  throw error.name === 'AbortError' ? error : UNREACHABLE;
+}
+
 /** Resolves to the JSON body; throws problem details (RFC 9457), or an AbortError when `signal` says so. */
 export async function send({ method, path, body }, signal) {
   const response = await fetch(location.origin + path, {
@@ -32,16 +38,13 @@ export async function send({ method, path, body }, signal) {
     headers: {
       Accept: 'application/json',
       ...(body && { 'Content-Type': 'application/json' }),
-      ...(method !== 'GET' && { 'X-CSRF-Token': csrfToken(), 'Idempotency-Key': randomKey() }),
+      ...(method !== 'GET' && { 'X-CSRF-Token': csrfToken() }),
+      ...(method !== 'GET' && body?.write !== false && { 'Idempotency-Key': randomKey() }),
     },
     body: body && JSON.stringify(body),
-  }).catch((error) => {
-    throw error.name === 'AbortError' ? error : UNREACHABLE;
-  });
+  }).catch(unreachable);
   if (response.status === 401 && !path.startsWith('/v1/session')) askForLogin();
-  const text = await response.text().catch(() => {
-    throw UNREACHABLE;
-  });
+  const text = await response.text().catch(unreachable);
   let answer = null;
   try {
     answer = text ? JSON.parse(text) : null;
@@ -52,32 +55,40 @@ export async function send({ method, path, body }, signal) {
   return answer;
 }
 
-/** { data, error, loading, reload } of a GET request. Asks again when the request changes; meanwhile the old data stays. */
+/**
+ * { data, error, loading, stale, reload } of a GET request. Asks again when the request changes; meanwhile the old data
+ * stays, and is `stale`. A request that nobody waits for any more is aborted, which ends its statement.
+ */
 export function useApi(request) {
+  const key = request.path + JSON.stringify(request.body);
   const [state, setState] = useState({ loading: true });
-  const latest = useRef(0);
+  const running = useRef();
   const reload = useCallback(async () => {
-    const turn = (latest.current += 1);
+    running.current?.abort();
+    const { signal } = (running.current = new AbortController());
     setState((before) => ({ ...before, loading: true }));
-    const next = await send(request).then(
+    const next = await send(request, signal).then(
       (data) => ({ data }),
       (error) => ({ error }),
     );
-    if (turn === latest.current) setState((before) => ({ data: before.data, ...next, loading: false }));
-  }, [request.path, JSON.stringify(request.body)]);
-  useEffect(() => {
+    if (!signal.aborted) setState((before) => ({ data: before.key === key ? before.data : undefined, key, ...next }));
+  }, [key]);
+  useLayoutEffect(() => {
     reload();
-    return () => (latest.current += 1); // an answer that comes later is nobody's
+    return () => running.current.abort();
   }, [reload]);
-  return { ...state, reload };
+  const api = { ...state, stale: state.key !== key, reload };
+  useReload(api, state.error === UNREACHABLE && RETRY_MILLIS);
+  return api;
 }
 
-/** Asks again and again while the page is visible. */
-export function useReload({ reload }, everyMillis) {
+/** Asks again some time after each answer, while the page is visible. */
+export function useReload({ reload, loading }, afterMillis) {
   useEffect(() => {
-    const timer = setInterval(() => document.hidden || reload(), everyMillis);
+    if (loading || !afterMillis) return undefined;
+    const timer = setInterval(() => document.hidden || reload(), afterMillis);
     return () => clearInterval(timer);
-  }, [reload]);
+  }, [reload, loading, afterMillis]);
 }
 
 /** Newer ones first, each once: the stream repeats what it is not sure to have delivered. */
@@ -120,9 +131,7 @@ function openStream() {
 /** The stream cannot say why: a login that expired is the usual reason. */
 async function whenRefused() {
   const { status } = await fetch('/v1/session').catch(() => ({ status: 0 }));
-  if (status !== 401) return; // watch() tries again
-  stream = null;
-  askForLogin();
+  if (status === 401) askForLogin(); // otherwise watch() tries again
 }
 
 /** A node that is stopped, or whose machine lost its power, keeps its connections open and says nothing. */
@@ -141,9 +150,18 @@ export const may = (scope) => SCOPES.indexOf(session.get().scope) >= SCOPES.inde
 /** Only visible tabs keep the stream open: browsers allow six connections per host, and each stream takes one. */
 export function connect() {
   if (stream) return;
+  if (!csrfToken()) return askForLogin();
   openStream();
   send(whoAmI()).then(session.set, () => {});
 }
+
+/** The next login may be somebody else's. */
+export function disconnect() {
+  stream?.close();
+  stream = null;
+  live.set((before) => ({ ...before, connected: null }));
+}
+
 document.addEventListener('visibilitychange', () => stream && (document.hidden ? stream.close() : openStream()));
 addEventListener('pagehide', () => stream?.close());
 addEventListener('pageshow', ({ persisted }) => persisted && stream && openStream());

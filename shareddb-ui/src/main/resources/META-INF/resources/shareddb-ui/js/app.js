@@ -1,15 +1,15 @@
 // The frame around every page: navigation, cluster status, search, running operations.
-import { html, render, useEffect, useErrorBoundary, useRef, useState, useStore } from './preact.js';
-import { connect, live, send, session } from './api.js';
+import { html, render, useErrorBoundary, useLayoutEffect, useRef, useState, useStore } from './preact.js';
+import { connect, disconnect, live, send, session } from './api.js';
 import { CommandPalette, openPalette } from './components/command-palette.js';
-import { Button, Empty, ErrorMessage, Seq, Status, TimeAgo } from './components/common.js';
-import { ConfirmDialog, Notifications, OperationProgress } from './components/dialog.js';
+import { Button, ErrorMessage, Page, Seq, Skeleton, Status, TimeAgo } from './components/common.js';
+import { ConfirmDialog, Notifications, notifyFailure, OperationProgress } from './components/dialog.js';
 import { Icon, Logo } from './components/icons.js';
 import { Shortcuts } from './components/shortcuts.js';
 import { ValueDialog } from './components/value-dialog.js';
 import { cancelOperation, logout } from './endpoints.js';
 import { number } from './format.js';
-import { PAGES } from './pages.js';
+import { loadedPages, loadPage, PAGES } from './pages.js';
 import Login from './pages/login.js';
 import { isDark, preferences, toggleTheme } from './preferences.js';
 import { href, useRoute } from './router.js';
@@ -62,7 +62,7 @@ function Operations() {
     </summary>
     <div class="popover">
       ${operations.slice(0, 6).map((operation) => html`<${OperationProgress} key=${operation.id} operation=${operation}
-          onCancel=${() => send(cancelOperation(operation.id))} />`)}
+          onCancel=${() => send(cancelOperation(operation.id)).catch(notifyFailure)} />`)}
     </div>
   </details>`;
 }
@@ -77,10 +77,11 @@ function Topbar() {
         <${Status} level=${cluster.health.level}>
           ${cluster.leader ? `${cluster.quorum.alive} of ${cluster.quorum.voters} nodes` : 'No leader'}
         </${Status}>
-        <span class="wide-only" title="Last committed transaction"><${Seq} value=${cluster.committedSeq} /></span>
+        <span class="wide-only hint">Transaction <${Seq} value=${cluster.committedSeq} /></span>
         <span class="wide-only hint">${number(rates.writes)} writes/s</span>
       `}
     </div>
+    <span class="sr-only" role="status">${cluster?.health.sentence}</span>
     <${Operations} />
     <button type="button" class="search-button" onClick=${openPalette} title="Search or run a command">
       <${Icon} name="search" />
@@ -101,7 +102,7 @@ function ConnectionLost() {
     <div>
       <b>${cluster.answeredBy} does not answer</b>
       <p>
-        What you see is from <${TimeAgo} at=${now} />; it is tried again all the time.
+        What you see is from <${TimeAgo} at=${now} />. This page keeps trying.
         ${others.length > 0 && ' The other nodes have the same pages:'}
         ${others.map((node) => html`${' '}<a key=${node.id} href=${`${node.console}/${location.hash}`}>${node.id}</a>`)}
       </p>
@@ -112,24 +113,31 @@ function ConnectionLost() {
 /** A page that fails leaves the frame as it is, so that the others can be opened. */
 function ShownPage({ page, ...view }) {
   const [error, retry] = useErrorBoundary();
-  if (!page) return html`<${Empty} title="There is no such page">Choose one from the menu.</${Empty}>`;
-  if (error) {
-    const problem = { title: `The page ${page.name} failed`, detail: String(error) };
-    return html`<${ErrorMessage} error=${problem} retry=${retry} />`;
+  const loaded = useStore(loadedPages)[page?.path];
+  useLayoutEffect(() => {
+    if (page) loadPage(page);
+  }, []);
+  if (!page) return html`<${Page} title="There is no such page" lead="Choose one from the menu." />`;
+  if (!loaded) return html`<${Page} title=${page.name}><${Skeleton} /></${Page}>`;
+  if (error || loaded.error) {
+    const problem = { title: `The page ${page.name} failed`, detail: String(error ?? loaded.error) };
+    return html`<${ErrorMessage} error=${problem} retry=${error ? retry : () => location.reload()} />`;
   }
-  return html`<${page.component} ...${view} />`;
+  return html`<${loaded.component} ...${view} />`;
 }
 
 function App() {
   const { path, query } = useRoute();
+  useStore(session); // pages offer what the account may do
   const [current = 'overview', ...rest] = path;
   const page = PAGES.find((one) => one.path === current);
   const [menuOpen, setMenuOpen] = useState(false);
   const closeMenu = () => setMenuOpen(false);
   const main = useRef();
   const isFirstPage = useRef(true);
-  useEffect(() => {
-    if (current !== 'login') connect();
+  useLayoutEffect(() => {
+    if (current === 'login') disconnect();
+    else connect();
     if (!isFirstPage.current) {
       // screen readers and the keyboard continue at the heading of the new page
       scrollTo(0, 0);

@@ -34,7 +34,7 @@ export const logout = () => endpoint('DELETE', '/v1/session');
 // Cluster and nodes
 export const cluster = () => get('/v1/cluster', 'status');
 export const metrics = (range) => get('/v1/metrics', `status --history ${range}`, { range });
-export const node = (id) => get(`/v1/nodes/${id}`, `nodes ${id}`);
+export const node = (id) => get(`/v1/nodes/${encodeURIComponent(id)}`, `nodes ${shellQuote(id)}`);
 export const removeNode = (id) => endpoint('DELETE', `/v1/nodes/${id}`, { cli: `remove ${id}` });
 export const switchover = (to) => endpoint('POST', '/v1/cluster/switchover', { body: { to }, cli: `switchover ${to}` });
 export const drain = (id) => endpoint('POST', `/v1/nodes/${id}/drain`, { cli: `drain ${id}` });
@@ -43,39 +43,73 @@ export const reseed = (id) => endpoint('POST', `/v1/nodes/${id}/reseed`, { cli: 
 export const events = () => get('/v1/events', 'events');
 export const cancelOperation = (id) => endpoint('DELETE', `/v1/operations/${id}`, { cli: `cancel ${id}` });
 
-// History: the command line has nothing for it yet, so curl is shown
+// History
 const since = ({ range, from, to, ...filter }) => ({ range: from ? '' : range, from, to, ...filter });
 export const transactionHistogram = (filter) => get('/v1/transactions/histogram', undefined, since(filter));
-export const transactions = (filter) => get('/v1/transactions', undefined, since(filter));
-export const transaction = (seq) => get(`/v1/transactions/${seq}`);
+export const transactions = (filter) => {
+  const { range, from, to, ...rest } = filter;
+  return get('/v1/transactions', `log${flags({ since: from ?? range, until: to, ...rest })}`, since(filter));
+};
+export const transaction = (seq) => get(`/v1/transactions/${encodeURIComponent(seq)}`, `log ${shellQuote(seq)}`);
 export const revertTransaction = (seq, onConflict) =>
-  endpoint('POST', `/v1/transactions/${seq}/revert`, { body: { onConflict } });
+  endpoint('POST', `${transaction(seq).path}/revert`, {
+    body: { onConflict },
+    cli: `revert ${shellQuote(seq)} --on-conflict ${onConflict}`,
+  });
 
 // Data and queries
-/** Names joined by dots; in backticks where they need some. */
+const quoted = (name) => `\`${name.replaceAll('`', '``')}\``;
+/** Names joined by dots. A name alone may be a reserved word, so it is always in backticks. */
 export const sqlName = (...names) =>
-  names.map((name) => (/^[a-z_]\w*$/i.test(name) ? name : `\`${name.replaceAll('`', '``')}\``)).join('.');
+  names.map((name) => (names.length > 1 && /^[a-z_]\w*$/i.test(name) ? name : quoted(name))).join('.');
+/** The option for a :parameter; bytes are { base64 }. */
+const parameter = (name, value) =>
+  ` -p ${name}${typeof value === 'string' ? `=${shellQuote(value)}` : `:=${shellQuote(JSON.stringify(value))}`}`;
 /** A condition or assignment for each value, with the option that gives it to a :parameter; NULL stands in the text. */
 const equalities = (values, prefix = '') =>
   Object.entries(values).map(([column, value], index) => {
     const name = prefix + (/^[a-z_]\w*$/i.test(column) ? column : `p${index + 1}`);
     return value === null
       ? { sql: `${sqlName(column)} = NULL`, option: '' }
-      : { sql: `${sqlName(column)} = :${name}`, option: ` -p ${name}=${shellQuote(value)}` };
+      : { sql: `${sqlName(column)} = :${name}`, option: parameter(name, value) };
   });
 const joined = (parts, separator) => parts.map(({ sql }) => sql).join(separator);
 const statement = (sql, ...parts) => `query --write ${shellQuote(sql)}${parts.flat().map(({ option }) => option).join('')}`;
 const tablePath = (db, name) => `/v1/databases/${encodeURIComponent(db)}/tables/${encodeURIComponent(name)}`;
 export const databases = () => get('/v1/databases', `query 'SHOW DATABASES'`);
 export const table = (db, name) => get(tablePath(db, name), `query ${shellQuote(`SHOW CREATE TABLE ${sqlName(db, name)}`)}`);
+const CONDITIONS = {
+  eq: '= :value', ne: '<> :value', gt: '> :value', ge: '>= :value', lt: '< :value', le: '<= :value',
+  contains: 'LIKE :value', starts: 'LIKE :value', null: 'IS NULL', notnull: 'IS NOT NULL',
+};
+const FILTER = new RegExp(`^(?<column>.+?):(?<operator>${Object.keys(CONDITIONS).join('|')})(?::|$)(?<text>.*)`, 's');
+/** "column:operator:text" as an object; undefined if it is no filter. */
+export const parseFilter = (filter) => filter?.match(FILTER)?.groups;
+function whereClause({ column, operator, text } = {}) {
+  if (!column) return { sql: '', option: '' };
+  const literal = text.replace(/[%_\\]/g, '\\$&');
+  const value = { contains: `%${literal}%`, starts: `${literal}%` }[operator] ?? text;
+  const option = operator.endsWith('null') ? '' : parameter('value', value);
+  return { sql: ` WHERE ${sqlName(column)} ${CONDITIONS[operator]}`, option };
+}
 /** `after`: the answer's `next`; quick however far down. Without it `offset` rows are passed over. */
-export const rows = (db, name, { offset, after, limit, sort, filter }) => {
+export const rows = (db, name, page) => {
+  const { offset, after, limit, sort, filter } = page;
+  const where = whereClause(parseFilter(filter));
   const order = sort && ` ORDER BY ${sqlName(sort.replace(/^-/, ''))}${sort.startsWith('-') ? ' DESC' : ''}`;
-  const sql = `SELECT * FROM ${sqlName(db, name)}${order} LIMIT ${limit}${offset ? ` OFFSET ${offset}` : ''}`;
-  return get(`${tablePath(db, name)}/rows`, `query ${shellQuote(sql)}`, { offset: after ? '' : offset, after, limit, sort, filter });
+  const sql = `SELECT * FROM ${sqlName(db, name)}${where.sql}${order} LIMIT ${limit}${offset ? ` OFFSET ${offset}` : ''}`;
+  const cli = `query ${shellQuote(sql)}${where.option}`;
+  return get(`${tablePath(db, name)}/rows`, cli, { ...page, offset: (!after && offset) || '' });
+};
+/** All of a value of which a page of rows has the beginning. */
+export const wholeValue = (db, name, key, column) => {
+  const where = Object.keys(key).map((part) => `${sqlName(part)} = ?`).join(' AND ');
+  const sql = `SELECT ${sqlName(column)} FROM ${sqlName(db, name)} WHERE ${where}`;
+  return query({ sql, parameters: Object.values(key), consistency: 'node', write: false });
 };
 /** Rows are named by their primary key, { column: value }. */
-const rowPath = (db, name, key) => `${tablePath(db, name)}/rows/${Object.values(key).map(encodeURIComponent).join(',')}`;
+const rowPath = (db, name, key) =>
+  `${tablePath(db, name)}/rows/${Object.values(key).map((value) => encodeURIComponent(value.base64 ?? value)).join(',')}`;
 /** `expected`: the values as they were read, so that nobody's newer change is overwritten. */
 export const updateRow = (db, name, key, values, expected) => {
   const [set, where] = [equalities(values), equalities(key, 'old_')];
@@ -100,10 +134,10 @@ export const deleteRow = (db, name, key) => {
 export const query = ({ sql, database, parameters = {}, consistency, write, limit }) =>
   endpoint('POST', '/v1/query', {
     body: { sql, database: database || undefined, parameters, consistency, write, limit },
-    cli: `query${flags({ database, consistency: consistency === 'session' ? '' : consistency, write })}${Object.entries(
+    cli: `query${flags({ database, consistency, write, limit })}${Object.entries(
       parameters,
     )
-      .map(([name, value]) => ` -p ${name}=${shellQuote(value)}`)
+      .map(([name, value]) => parameter(name, value))
       .join('')} ${shellQuote(sql.trim())}`,
   });
 
@@ -111,8 +145,8 @@ export const query = ({ sql, database, parameters = {}, consistency, write, limi
 export const sessions = () => get('/v1/sessions', 'sessions');
 export const killSession = (id) => endpoint('DELETE', `/v1/sessions/${id}`, { cli: `kill ${id}` });
 export const killQuery = (id) => endpoint('DELETE', `/v1/sessions/${id}/query`, { cli: `kill ${id} --query` });
-export const statements = (range) => get('/v1/statements', `statements --since ${range}`, { range });
-export const slowStatements = (range) => get('/v1/statements/slow', `statements --slow --since ${range}`, { range });
+export const statements = (range) => get('/v1/statements', `statements --since ${shellQuote(range)}`, { range });
+export const slowStatements = (range) => get('/v1/statements/slow', `statements --slow --since ${shellQuote(range)}`, { range });
 
 // Audit log, secrets, tokens
 export const audit = () => get('/v1/audit', 'audit');

@@ -14,6 +14,17 @@ export const number = (value) => (value === null || value === undefined ? '–' 
 export const compact = (value) => (value === null || value === undefined ? '–' : short.format(value));
 export const plural = (value, one, many = `${one}s`) => `${number(value)} ${value === 1 ? one : many}`;
 
+const NO_NAME = /^(?:the|this|there|it|its|no|only|other|near)(?= )/;
+/** The API writes details as clauses. A name at the beginning keeps its case. */
+export const sentence = (text) =>
+  text ? text.replace(NO_NAME, (word) => word[0].toUpperCase() + word.slice(1)).replace(/[^.?!]$/, '$&.') : '';
+
+/** Marks that change the direction of text are shown instead of obeyed: they can make one value look like another. */
+export const visible = (text) =>
+  text.replace(/[\u202a-\u202e\u2066-\u2069]/g, (mark) => `‹U+${mark.charCodeAt(0).toString(16).toUpperCase()}›`);
+
+export const shortened = (text, length) => visible(text.length > length ? `${text.slice(0, length)}…` : text);
+
 export function bytes(value) {
   if (value === null || value === undefined) return '–';
   const unit = ['B', 'kB', 'MB', 'GB', 'TB'];
@@ -46,9 +57,12 @@ export function timeAgo(iso) {
   return millis < 1500 ? 'just now' : `${coarse(millis)} ago`;
 }
 
+const formats = new Map(); // each one takes time to make, and memory outside of the heap
 function format(time, options) {
-  const timeZone = preferences.get().utc ? 'UTC' : undefined;
-  return new Intl.DateTimeFormat('en-GB', { hour12: false, timeZone, ...options }).format(new Date(time));
+  const all = { hour12: false, timeZone: preferences.get().utc ? 'UTC' : undefined, ...options };
+  const key = JSON.stringify(all);
+  if (!formats.has(key)) formats.set(key, new Intl.DateTimeFormat('en-GB', all));
+  return formats.get(key).format(new Date(time));
 }
 export const clock = (time) => format(time, { hour: '2-digit', minute: '2-digit', second: '2-digit' });
 export const minute = (time) => format(time, { hour: '2-digit', minute: '2-digit' });
@@ -71,7 +85,7 @@ export function base64Of(value, { type = '' }) {
   return value.base64 ?? (BINARY.test(type) ? value : null);
 }
 
-export const byteCount = (base64) => (base64.length / 4) * 3 - (base64.match(/=*$/)?.[0].length ?? 0);
+export const byteCount = (base64) => (base64.length / 4) * 3 - base64.slice(-2).match(/=*$/)[0].length;
 
 /** 0x48656c6c6f; at most `limit` bytes. */
 export function hex(base64, limit = Infinity) {

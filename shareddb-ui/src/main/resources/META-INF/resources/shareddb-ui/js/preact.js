@@ -27,7 +27,7 @@ export function createStore(initial) {
 
 export function useStore(store) {
   const [value, setValue] = useState(store.get);
-  useEffect(() => {
+  useLayoutEffect(() => {
     setValue(store.get);
     return store.subscribe((next) => setValue(() => next));
   }, [store]);

@@ -1,9 +1,18 @@
 // Hash routes such as #/data/shop/orders?sort=-id: every view has a link, and the server needs no rewrites.
 import { createStore, useStore } from './preact.js';
 
+/** A link that was cut off may end within an escape. */
+function decode(part) {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return part;
+  }
+}
+
 function parse() {
   const [path, query = ''] = location.hash.replace(/^#\/?/, '').split('?');
-  return { path: path.split('/').filter(Boolean).map(decodeURIComponent), query: Object.fromEntries(new URLSearchParams(query)) };
+  return { path: path.split('/').filter(Boolean).map(decode), query: Object.fromEntries(new URLSearchParams(query)) };
 }
 
 const route = createStore(parse());

@@ -4,6 +4,8 @@ import { html, useEffect, useLayoutEffect, useRef, useState, useStore } from '..
 import { clock, minute } from '../format.js';
 import { isDark, preferences } from '../preferences.js';
 
+const WHOLE_STEPS = Array.from({ length: 12 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat();
+
 const color = (name) => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 
 /** Dashed vertical lines where something happened. */
@@ -55,13 +57,14 @@ export function Chart({ title, unit, times, lines, markers = [], format, height 
             gap: 4,
             space: 70,
             grid: { show: false },
-            values: (_, ticks) => ticks.map((seconds) => minute(seconds * 1000)),
+            values: (_, ticks) => ticks.map((seconds) => (ticks[1] - ticks[0] < 60 ? clock : minute)(seconds * 1000)),
           },
           {
             ...axis,
             size: 40,
             gap: 6,
-            space: 34,
+            space: 30,
+            incrs: WHOLE_STEPS,
             grid: { stroke: color('border'), width: 1 },
             values: (_, ticks) => ticks.map(format),
           },

@@ -1,8 +1,9 @@
 // Ctrl-K: opens any page or table, and starts any action.
-import { createStore, html, useEffect, useId, useRef, useState, useStore } from '../preact.js';
+import { createStore, html, useEffect, useId, useLayoutEffect, useRef, useState, useStore } from '../preact.js';
 import * as actions from '../actions.js';
-import { live, send } from '../api.js';
+import { live, may, send } from '../api.js';
 import { databases } from '../endpoints.js';
+import { visible } from '../format.js';
 import { PAGES } from '../pages.js';
 import { toggleTheme } from '../preferences.js';
 import { navigate } from '../router.js';
@@ -19,10 +20,19 @@ addEventListener('keydown', (event) => {
   }
 });
 
-function commands({ nodes, leader }) {
+const VIEWS = [
+  ['Audit log', 'events', 'audit'],
+  ['Slow statements', 'statements', 'slow'],
+  ['Secrets and API tokens', 'settings', 'secrets'],
+  ['Allowed addresses and certificates', 'settings', 'access'],
+];
+
+function commands({ nodes: all, leader }) {
+  const nodes = may('operate') ? all : [];
   const followers = nodes.filter(({ id }) => id !== leader);
   return [
     ...PAGES.map(({ path, name, icon }) => ({ icon, name, group: 'Page', run: () => navigate(path) })),
+    ...VIEWS.map(([name, path, view]) => ({ icon: path, name, group: 'Page', run: () => navigate(path, { view }) })),
     ...followers.map(({ id }) => ({
       icon: 'leader',
       name: `Switch over to ${id}`,
@@ -50,7 +60,7 @@ function Palette({ onClose }) {
   const [text, setText] = useState('');
   const [active, setActive] = useState(0);
   const [tables, setTables] = useState([]);
-  useEffect(() => {
+  useLayoutEffect(() => {
     dialog.current.showModal();
     send(databases()).then(
       ({ items }) =>
@@ -104,7 +114,7 @@ function Palette({ onClose }) {
             aria-selected=${index === active} onMouseMove=${() => index !== active && setActive(index)}
             onClick=${() => choose(item)}>
           <${Icon} name=${item.icon} />
-          ${item.name}
+          <span>${visible(item.name)}</span>
           <small>${item.group}</small>
         </li>`)}
       </ul>

@@ -1,7 +1,9 @@
 // Small building blocks used on every page.
 import { html, useEffect, useId, useRef, useState, useStore } from '../preact.js';
 import { curl } from '../endpoints.js';
-import { base64Of, byteCount, dateTime, duration, hex, number, plural, timeAgo } from '../format.js';
+import {
+  base64Of, byteCount, bytes, dateTime, duration, hex, number, plural, sentence, shortened, shortTime, timeAgo, visible,
+} from '../format.js';
 import { preferences, setPreference } from '../preferences.js';
 import { Icon } from './icons.js';
 
@@ -16,7 +18,7 @@ export function Page({ title, lead, back, actions, request, children }) {
     <header class="page-header">
       <div>
         ${back && html`<a class="back" href=${back[0]}><${Icon} name="left" size=${14} />${back[1]}</a>`}
-        <h1 tabindex="-1">${title}</h1>
+        <h1 tabindex="-1">${visible(title)}</h1>
         ${lead && html`<p class="lead">${lead}</p>`}
       </div>
       <div class="actions">
@@ -24,7 +26,7 @@ export function Page({ title, lead, back, actions, request, children }) {
         ${request && html`<${Button} kind="plain" icon="code" label="Show as command" aria-expanded=${showCommand}
             onClick=${() => setShowCommand(!showCommand)} />`}
       </div>
-      ${showCommand && html`<${ShellCommand} request=${request} />`}
+      ${showCommand && request && html`<${ShellCommand} request=${request} />`}
     </header>
     ${children}
   `;
@@ -130,11 +132,32 @@ const SHOWN_CHARACTERS = 300;
 export function Value({ value, column = {} }) {
   if (value === null || value === undefined) return html`<i class="no-text">NULL</i>`;
   if (value === '') return html`<i class="no-text">empty</i>`;
-  const base64 = base64Of(value, column);
-  if (base64) return html`<i class="no-text">${plural(byteCount(base64), 'byte')}</i> ${hex(base64, 16)}`;
-  const text = String(value);
-  return text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text;
+  const base64 = base64Of(value.beginning ?? value, column);
+  const size = value.bytes ? bytes(value.bytes) : base64 && plural(byteCount(base64), 'byte');
+  const text = base64 ? hex(base64, 16) : shortened(String(value.beginning ?? value), SHOWN_CHARACTERS);
+  const line = text.replace(/\r\n?|\n/g, '↵');
+  return size ? html`<i class="no-text">${size}</i> ${line}` : line;
 }
+
+/** A time in the reader's zone; the exact one is its tooltip. */
+export const Time = ({ at }) => html`<time datetime=${at} title=${dateTime(at)}>${shortTime(at)}</time>`;
+
+/** The first line of a statement; a click shows all of it, and `children`. */
+export function SqlText({ text, children }) {
+  const [expanded, setExpanded] = useState(false);
+  return html`
+    <button type="button" class="sql-text" aria-expanded=${expanded} onClick=${() => setExpanded(!expanded)}>
+      ${shortened(text, expanded ? Infinity : SHOWN_CHARACTERS)}
+    </button>
+    ${expanded && children}
+  `;
+}
+
+/** Says which nodes did not add their part to `what`. */
+export const Missing = ({ what, nodes }) => nodes?.length > 0 && html`<div class="message warn" role="status">
+  <${Icon} name="warn" />
+  <p>${what} of ${nodes.join(' and ')} are missing: no answer.</p>
+</div>`;
 
 /** An age that keeps counting; the exact time is its tooltip. */
 export function TimeAgo({ at }) {
@@ -179,6 +202,7 @@ export const isLagging = (node) => node.lagTransactions > 100;
 /** Replication lag in words; up to 100 transactions count as up to date. */
 export function lagText({ state, lagTransactions, lagSeconds }) {
   if (state === 'LEADING') return 'Takes writes';
+  if (!['FOLLOWING', 'DRAINING'].includes(state)) return state === 'UNREACHABLE' ? 'No answer' : 'Not in service';
   if (lagTransactions === null || lagTransactions === undefined) return 'Lag unknown';
   return lagTransactions <= 100 ? 'Up to date' : `${number(lagTransactions)} behind (${duration((lagSeconds ?? 0) * 1000)})`;
 }
@@ -191,28 +215,38 @@ export const Progress = ({ percent, label }) =>
 
 export const Empty = ({ title, action, children }) => html`<div class="empty"><b>${title}</b><p>${children}</p>${action}</div>`;
 
+export const NotAllowed = ({ what }) => html`<${Empty} title=${`Your account may not ${what}`}>
+  Log in with an account that has all privileges, such as root.
+</${Empty}>`;
+
 export const Skeleton = ({ rows = 5 }) => html`<div class="skeleton" role="status">
   <span class="sr-only">Loading</span>
   ${Array.from({ length: rows }, (_, index) => html`<i key=${index} />`)}
 </div>`;
 
 /** `error`: problem details (RFC 9457) as thrown by send(). */
-export function ErrorMessage({ error, retry }) {
+export function ErrorMessage({ error, retry, children }) {
   return html`<div class="message error" role="alert">
     <${Icon} name="error" />
     <div>
-      <b>${error.title}</b>
-      <p>${error.detail}${error.remedy && ` ${error.remedy}`}</p>
+      <b>${shortened(error.title ?? String(error), 600)}</b>
+      <p>${sentence(shortened(error.detail ?? '', 600))} ${error.remedy}</p>
       ${error.code && html`<small class="mono">${[error.status, error.code].filter(Boolean).join(' · ')}</small>`}
     </div>
     ${retry && html`<${Button} onClick=${retry}>Try again</${Button}>`}
+    ${children}
   </div>`;
 }
 
 /** Shows the answer of useApi(), or that it is loading, or why it failed. `children` gets the data. */
 export function Loaded({ api, rows, children }) {
-  if (api.error) return html`<${ErrorMessage} error=${api.error} retry=${api.reload} />${api.data && children(api.data)}`;
-  return api.data ? children(api.data) : html`<${Skeleton} rows=${rows} />`;
+  const { data, error, stale, reload } = api;
+  const mayPass = !error?.status || error.status >= 429;
+  return html`
+    ${error && !stale && html`<${ErrorMessage} error=${error} retry=${mayPass && reload} />`}
+    ${data && stale && html`<div class="reloading" role="status"><span class="sr-only">Loading</span></div>`}
+    ${data ? children(data) : (stale || !error) && html`<${Skeleton} rows=${rows} />`}
+  `;
 }
 
 /* The same thing from a shell */
@@ -251,7 +285,7 @@ export function ShellCommand({ request }) {
         ${name}
       </button>`)}
     </div>
-    <pre tabindex="0" aria-label="Command">${texts[shown]}</pre>
+    <pre tabindex="0" aria-label="Command">${visible(texts[shown])}</pre>
     <${CopyButton} text=${texts[shown]} label="Copy command" />
   </div>`;
 }

@@ -1,7 +1,7 @@
 // A grid of values with cell navigation (arrow keys), sorting and editing. Only what is in sight is in the page, so that
 // 100,000 rows and 200 columns stay quick.
-import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '../preact.js';
-import { base64Of, hex } from '../format.js';
+import { html, useLayoutEffect, useMemo, useRef, useState } from '../preact.js';
+import { base64Of, hex, visible } from '../format.js';
 import { copyText, Value } from './common.js';
 import { openValue } from './value-dialog.js';
 
@@ -10,14 +10,18 @@ const CHARACTER_REM = 0.455; // of the monospace font at its size in the grid
 const STEP = 8; // rows and columns enter and leave by so many at once
 const MOST_INLINE_CHARACTERS = 120;
 
-const isNumeric = ({ type = '' }) => /int|decimal|float|double|year|numeric/i.test(type);
-const length = (value) => (value === null || value === undefined ? 4 : Math.min(40, String(value).length));
+export const isNumeric = ({ type = '' }) => /^(?:(?:tiny|small|medium|big)?int|decimal|float|double|year|numeric)/i.test(type);
+function length(value, column = {}) {
+  if (value === null || value === '') return 5;
+  const characters = String(value.beginning ?? value).length;
+  return Math.min(40, base64Of(value, column) ? characters * 1.5 + 11 : characters);
+}
 
 /** Widths in rem: of the name, or of the longest value in some rows, up to 40 characters. */
 function widthsOf(columns, rows) {
   const sample = rows.filter((_, index) => index % Math.ceil(rows.length / 100) === 0 || index === rows.length - 1);
   return columns.map(({ name }, index) => {
-    const longest = sample.reduce((most, row) => Math.max(most, length(row[index])), 4);
+    const longest = sample.reduce((most, row) => Math.max(most, length(row[index], columns[index])), 4);
     return Math.max(longest, length(name) + 2) * CHARACTER_REM + 1.6;
   });
 }
@@ -37,8 +41,9 @@ function inSight(ends, from, to) {
 /**
  * `columns`: [{ name, type }]; `rows`: arrays of values; `sort`: "column" or "-column".
  * `edit` makes cells editable: { allows(column), valueOf(row, column): the unsaved value or undefined, set(row, column, value) }.
+ * `load(row, index)` completes a value of which the row has only the beginning, and resolves to whether it could.
  */
-export function DataGrid({ label, columns, rows, offset = 0, sort, onSort, edit, isSelected, onSelect }) {
+export function DataGrid({ label, columns, rows, offset = 0, sort, onSort, edit, load, isSelected, onSelect }) {
   const grid = useRef();
   const [view, setView] = useState({ top: 0, left: 0, width: 1600, height: 900 });
   const [active, setActive] = useState([0, 0]);
@@ -68,12 +73,13 @@ export function DataGrid({ label, columns, rows, offset = 0, sort, onSort, edit,
     observer.observe(grid.current);
     return () => observer.disconnect();
   }, []);
-  useEffect(() => {
+  useLayoutEffect(() => {
     grid.current.scrollTop = 0;
+    look();
     setActive(([, column]) => [0, Math.min(column, columns.length - 1)]);
     setEditing(false);
-  }, [rows, columns]);
-  useEffect(() => {
+  }, [offset, sort, rows.length, columns]); // not when the same rows come again after a change
+  useLayoutEffect(() => {
     if (!moved.current) return;
     moved.current = false;
     grid.current.querySelector('[role=gridcell][tabindex="0"]')?.focus({ preventScroll: true });
@@ -92,10 +98,14 @@ export function DataGrid({ label, columns, rows, offset = 0, sort, onSort, edit,
     look();
     moved.current = true;
     setActive(next);
+    onSelect?.(rows[next[0]]);
   };
   const valueAt = ([row, column]) => {
     const draft = edit?.valueOf(rows[row], columns[column].name);
     return draft === undefined ? rows[row][column] : draft;
+  };
+  const withWhole = async ([row, column], use) => {
+    if (!valueAt([row, column])?.beginning || (await load(rows[row], column))) use([row, column]);
   };
   const open = ([row, column]) => {
     const { name } = columns[column];
@@ -121,10 +131,10 @@ export function DataGrid({ label, columns, rows, offset = 0, sort, onSort, edit,
       End: [event.ctrlKey ? rows.length - 1 : row, columns.length - 1],
     }[event.key];
     if (target) moveTo(...target);
-    else if (event.key === 'Enter' || event.key === 'F2') open(active);
+    else if (event.key === 'Enter' || event.key === 'F2') withWhole(active, open);
     else if (event.key === ' ' && onSelect) onSelect(rows[row]);
     else if (event.key === 'c' && (event.ctrlKey || event.metaKey) && !String(getSelection()))
-      copyCell(valueAt(active), columns[active[1]]);
+      withWhole(active, (cell) => copyCell(valueAt(cell), columns[cell[1]]));
     else return;
     event.preventDefault();
   };
@@ -142,6 +152,8 @@ export function DataGrid({ label, columns, rows, offset = 0, sort, onSort, edit,
   const gap = html`<i class="gap" role="presentation" style=${{ width: `${ends[firstColumn - 1] ?? 0}px` }} />`;
   const ascending = !sort?.startsWith('-');
   const sorted = sort?.replace(/^-/, '');
+  const within = (index, first, end) => Math.max(first, Math.min(end - 1, index));
+  const tabStop = [within(active[0], firstRow, lastRow), within(active[1], firstColumn, lastColumn)];
   const alignment = (column) => (isNumeric(column) ? 'number' : '');
 
   return html`<div class="data-grid" role="grid" aria-label=${label} aria-rowcount=${rows.length + 1}
@@ -153,7 +165,7 @@ export function DataGrid({ label, columns, rows, offset = 0, sort, onSort, edit,
           aria-sort=${sorted === column.name ? (ascending ? 'ascending' : 'descending') : undefined}>
         <button type="button" class=${alignment(column)} title=${`${column.name}: ${column.type}`}
             onClick=${() => onSort(sort === column.name ? `-${column.name}` : column.name)}>
-          <span>${column.name}</span>
+          <span>${visible(column.name)}</span>
           ${sorted === column.name && html`<i aria-hidden="true">${ascending ? '↑' : '↓'}</i>`}
         </button>
       </span>`)}
@@ -169,12 +181,11 @@ export function DataGrid({ label, columns, rows, offset = 0, sort, onSort, edit,
             const draft = edit?.valueOf(row, column.name);
             const isActive = active[0] === rowIndex && active[1] === index;
             const value = draft === undefined ? row[index] : draft;
-            return html`<span role="gridcell" key=${index} aria-colindex=${index + 2} tabindex=${isActive ? 0 : -1}
+            return html`<span role="gridcell" key=${index} aria-colindex=${index + 2}
+                tabindex=${tabStop[0] === rowIndex && tabStop[1] === index ? 0 : -1}
                 class="${alignment(column)} ${draft === undefined ? '' : 'changed'}" style=${width(index)}
-                onClick=${() => {
-                  if (!isActive) setActive([rowIndex, index]);
-                  onSelect?.(row);
-                }} onDblClick=${() => open([rowIndex, index])}>
+                onFocus=${() => isActive || setActive([rowIndex, index])} onClick=${() => onSelect?.(row)}
+                onDblClick=${() => withWhole([rowIndex, index], open)}>
               ${editing && isActive ? html`<${CellInput} label=${column.name} value=${value} onDone=${finish} />`
                 : html`<${Value} value=${value} column=${column} />`}
             </span>`;
@@ -189,7 +200,9 @@ export function DataGrid({ label, columns, rows, offset = 0, sort, onSort, edit,
 function CellInput({ label, value, onDone }) {
   const input = useRef();
   const done = useRef(false);
-  useEffect(() => {
+  useLayoutEffect(() => {
+    input.current.value = value ?? ''; // once, so that no render takes away what was typed
+    input.current.focus();
     input.current.select();
   }, []);
   const finish = (result) => {
@@ -197,7 +210,7 @@ function CellInput({ label, value, onDone }) {
     done.current = true;
   };
   const typed = ({ target }) => (target.value === String(value ?? '') ? undefined : target.value);
-  return html`<input ref=${input} value=${value ?? ''} aria-label=${label} onBlur=${(event) => finish(typed(event))}
+  return html`<input ref=${input} aria-label=${label} onBlur=${(event) => finish(typed(event))}
       onKeyDown=${(event) => {
         if (event.key === 'Enter') finish(typed(event));
         else if (event.key === 'Escape') finish(undefined);

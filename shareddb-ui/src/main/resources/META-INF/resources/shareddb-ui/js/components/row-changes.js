@@ -1,6 +1,6 @@
 // Changes of rows: counts per table, values before and after, and conflicts.
 import { html, useState } from '../preact.js';
-import { number } from '../format.js';
+import { number, visible } from '../format.js';
 import { href } from '../router.js';
 import { Button, Status, Table, Value } from './common.js';
 
@@ -31,9 +31,9 @@ export function RowChanges({ changes, total }) {
         .filter(({ index }) => allColumns || index === 0
           || rows.some(({ kind, before, after }) => kind !== 'update' || differs(before[index], after[index])));
       return html`
-        <h3 class="table-name"><a href=${href(['data', ...name.split('.')])}>${name}</a></h3>
+        <h3 class="table-name"><a href=${href(['data', ...name.split('.')])}>${visible(name)}</a></h3>
         <${Table} label=${`Changes in ${name}`}
-            columns=${[[html`<span class="sr-only">Change</span>`, 'sign'], ...shown.map(({ column }) => [column, 'mono'])]}>
+            columns=${[[html`<span class="sr-only">Change</span>`, 'sign'], ...shown.map(({ column }) => [visible(column), 'mono'])]}>
           ${rows.map(({ kind, before, after }, position) => html`<tr key=${position} class="change ${kind}">
             <td class="sign"><span aria-hidden="true">${KINDS[kind][0]}</span><span class="sr-only">${KINDS[kind][1]}</span></td>
             ${shown.map(({ column, index }) => html`<td key=${column} class="mono">

@@ -5,7 +5,7 @@ import { Dialog } from './dialog.js';
 const SHORTCUTS = [
   ['Ctrl K', 'Find a page, a table or an action'],
   ['?', 'Show this list'],
-  ['Ctrl Enter', 'Run the query'],
+  ['Ctrl Enter', 'Run the selection, or the statement at the cursor'],
   ['Ctrl Space', 'Complete a name in the query'],
   ['↑ ↓ ← →', 'Move between cells; with Page, Home and End as well'],
   ['Enter', 'Edit a cell, or show all of it'],

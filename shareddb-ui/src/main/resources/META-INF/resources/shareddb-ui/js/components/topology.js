@@ -1,6 +1,6 @@
 // The cluster as a live picture: clients write to the leader, and its log flows to the followers.
 import { html, useLayoutEffect, useRef, useState } from '../preact.js';
-import { compact, number } from '../format.js';
+import { compact, number, plural } from '../format.js';
 import { href } from '../router.js';
 import { isLagging, lagText, NodeBadge, Seq } from './common.js';
 import { Icon } from './icons.js';
@@ -66,7 +66,10 @@ export function Topology({ cluster, rates }) {
       ${leader ? html`<${NodeCard} node=${leader} cluster=${cluster} />` : html`<div class="no-leader">
         <${Icon} name="error" />
         <b>No leader</b>
-        <span>Writes wait until ${cluster.quorum.needed} of ${cluster.quorum.voters} nodes answer.</span>
+        <span>
+          ${cluster.quorum.alive >= cluster.quorum.needed ? 'Writes wait until one is elected.'
+            : `Writes wait until ${cluster.quorum.needed} of ${cluster.quorum.voters} nodes answer.`}
+        </span>
       </div>`}
     </div>
     <ul>
@@ -84,11 +87,13 @@ function NodeCard({ node, cluster }) {
       ${node.id === cluster.answeredBy && html`<small>this node</small>`}
       <${NodeBadge} node=${node} />
     </span>
-    <span class="position">${node.appliedSeq ? html`<${Seq} value=${node.appliedSeq} />` : node.reason}</span>
+    <span class="position">
+      ${node.appliedSeq ? html`<small>Transaction</small> <${Seq} value=${node.appliedSeq} />` : node.reason}
+    </span>
     <span class="numbers">
       <span class=${isLagging(node) ? 'warn' : ''}>${lagText(node)}</span>
       <span>${compact(node.readsPerSecond)} reads/s</span>
-      <span>${number(node.clients)} clients</span>
+      <span>${plural(node.clients, 'client')}</span>
     </span>
   </a>`;
 }

@@ -1,10 +1,11 @@
 // One value as a whole: what does not fit into a cell, or has several lines.
 import { createStore, html, useState, useStore } from '../preact.js';
+import { download } from '../export.js';
 import { byteCount, hex, plural } from '../format.js';
 import { Button, CopyButton } from './common.js';
 import { Dialog } from './dialog.js';
 
-const SHOWN_CHARACTERS = 200_000; // more would make the page slow; the copy has everything
+const SHOWN_CHARACTERS = 50_000; // more would make the page slow; the copy has everything
 const SHOWN_BYTES = 4096;
 const opened = createStore(null);
 
@@ -14,6 +15,11 @@ export const openValue = (value) => opened.set(value);
 export function ValueDialog() {
   const value = useStore(opened);
   return value && html`<${WholeValue} ...${value} onClose=${() => opened.set(null)} />`;
+}
+
+function decode(base64) {
+  const binary = atob(base64);
+  return new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
 }
 
 function WholeValue({ name, value, base64, save, onClose }) {
@@ -26,8 +32,11 @@ function WholeValue({ name, value, base64, save, onClose }) {
     save(next);
   };
   const size = value === null ? 'NULL' : base64 === null ? plural(text.length, 'character') : plural(byteCount(base64), 'byte');
+  const partial = base64 === null ? text.length > SHOWN_CHARACTERS : byteCount(base64) > SHOWN_BYTES;
+  const saveFile = () => (base64 === null ? download(`${name}.txt`, text) : download(`${name}.bin`, decode(base64)));
   const footer = (close) => html`
-    <span class="hint">${size}</span>
+    <span class="hint">${size}${partial && '; this is the beginning'}</span>
+    ${value && !editable && html`<${Button} icon="download" onClick=${saveFile}>Download</${Button}>`}
     ${editable && html`<${Button} onClick=${() => finish(close, null)}>Set to NULL</${Button}>`}
     <${Button} onClick=${close}>${editable ? 'Cancel' : 'Close'}</${Button}>
     ${editable && html`<${Button} kind="primary" disabled=${draft === value} onClick=${() => finish(close, draft)}>Keep</${Button}>`}

@@ -1,17 +1,19 @@
 // Browse and edit tables. Edits to one row are collected, shown as a change, and saved as one transaction.
-import { html, useEffect, useRef, useState } from '../preact.js';
+import { html, useEffect, useLayoutEffect, useMemo, useState } from '../preact.js';
 import { send, useApi } from '../api.js';
 import {
-  Button, Empty, ErrorMessage, Input, Loaded, Page, Seq, ShellCommand, Table, Tabs, Value,
+  Button, Empty, ErrorMessage, Facts, Input, Loaded, Page, Seq, ShellCommand, Table, Tabs, Value,
 } from '../components/common.js';
 import { DataGrid } from '../components/data-grid.js';
-import { confirmAction, notify } from '../components/dialog.js';
+import { confirmAction, notify, notifyFailure } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
 import * as endpoints from '../endpoints.js';
-import { bytes, compact, number } from '../format.js';
+import { base64Of, bytes, compact, number, shortened, visible } from '../format.js';
 import { href, setQuery } from '../router.js';
 
 const PAGE_SIZE = 100;
+const MAX_VALUE_BYTES = 4096; // longer values are fetched when they are opened
+const PREVIEWED_COLUMNS = 8;
 const OPERATORS = [
   ['eq', '='],
   ['ne', '≠'],
@@ -36,12 +38,12 @@ function TableList({ databases, current }) {
         onInput=${(event) => setFilter(event.target.value)} />
     ${databases.map((db) => html`<details key=${db.name}
         open=${Boolean(filter) || db === databases[0] || current.startsWith(`${db.name}.`)}>
-      <summary>${db.name}<small>${db.tables.length ? bytes(db.bytes) : 'empty'}</small></summary>
+      <summary>${visible(db.name)}<small>${db.tables.length ? bytes(db.bytes) : 'empty'}</small></summary>
       <ul>
         ${db.tables.filter(matches).slice(0, MOST_LISTED_TABLES).map(({ name, rows }) => html`<li key=${name}>
           <a href=${href(['data', db.name, name])} aria-current=${current === `${db.name}.${name}` ? 'page' : undefined}>
             <${Icon} name="table" size=${14} />
-            <span class="name">${name}</span>
+            <span class="name" title=${name}>${visible(name)}</span>
             <small>${compact(rows)}</small>
           </a>
         </li>`)}
@@ -53,11 +55,14 @@ function TableList({ databases, current }) {
 
 /** The filter is one text in the address: "column:operator:value". */
 function Filter({ columns, value = '' }) {
-  const [column = columns[0].name, operator = 'eq', ...rest] = value ? value.split(':') : [];
-  const [text, setText] = useState(rest.join(':'));
+  const [chosen, setChosen] = useState({ column: columns[0].name, operator: 'eq', text: '' });
+  useLayoutEffect(() => setChosen((before) => endpoints.parseFilter(value) ?? { ...before, text: '' }), [value]);
+  const { column, operator, text } = chosen;
   const apply = (changes) => {
-    const next = { column, operator, text, ...changes };
-    setQuery({ filter: next.text || needsNoValue(next.operator) ? `${next.column}:${next.operator}:${next.text}` : '', offset: '', after: '' });
+    const next = { ...chosen, ...changes };
+    const complete = next.text || needsNoValue(next.operator);
+    setChosen(next);
+    setQuery({ filter: complete ? `${next.column}:${next.operator}:${next.text}` : '', offset: '', after: '' });
   };
   return html`<form class="toolbar" role="search"
       onSubmit=${(event) => {
@@ -72,7 +77,7 @@ function Filter({ columns, value = '' }) {
     </select>
     ${!needsNoValue(operator) && html`<input type="search" aria-label="Value" placeholder="Value" value=${text}
         onInput=${(event) => {
-          setText(event.target.value);
+          setChosen({ ...chosen, text: event.target.value });
           if (!event.target.value) apply({ text: '' });
         }} />`}
     <button class="button">Filter</button>
@@ -80,41 +85,63 @@ function Filter({ columns, value = '' }) {
 }
 
 /** What an insert puts into a column that it does not name. */
-function whenOmitted({ extra, default: value, nullable, type }) {
+function whenOmitted({ extra, default: value, nullable }) {
   if (extra) return extra.replace('auto_increment', 'next number');
   if (value !== null && value !== undefined) return value === '' ? 'empty' : value;
-  return nullable ? 'NULL' : `needed: ${type}`;
+  return nullable ? 'NULL' : 'required';
 }
 
-function Rows({ db, name, structure, query }) {
+/** Bytes are marked as such, so that a statement can take them as a parameter. */
+const typed = (value, column) => (base64Of(value, column) === null ? value : { base64: base64Of(value, column) });
+const isGenerated = ({ extra = '' }) => /(?:virtual|stored) generated/i.test(extra);
+
+function Rows({ db, name, structure, query, onRequest }) {
   const { columns } = structure;
-  const offset = Number(query.offset ?? 0);
+  const offset = Number(query.offset) || 0;
   const sort = query.sort ?? (structure.key.length === 1 ? `-${structure.key[0]}` : ''); // the newest ones first
-  const api = useApi(endpoints.rows(db, name, { offset, after: query.after, limit: PAGE_SIZE, sort, filter: query.filter }));
-  const places = useRef({}); // by offset: the "after" that leads there
-  places.current[offset] = query.after;
-  const readOnly = structure.readOnly ?? (structure.key.length ? null : 'The table has no primary key');
+  const { after, filter } = query;
+  const maxValueBytes = structure.key.length ? MAX_VALUE_BYTES : undefined;
+  const page = endpoints.rows(db, name, { offset, after, limit: PAGE_SIZE, sort, filter, maxValueBytes });
+  const api = useApi(page);
+  useLayoutEffect(() => {
+    onRequest(page);
+    return () => onRequest(null);
+  }, [page.path]);
+  const places = useMemo(() => ({}), [sort, filter]); // by offset: the "after" that leads there
+  places[offset] = after;
+  const previous = Math.max(0, offset - PAGE_SIZE, ...Object.keys(places).filter((place) => place < offset));
+  const readOnly = structure.readOnly && `Rows cannot be edited: ${structure.readOnly}`;
   const [draft, setDraft] = useState(null); // { row, values }: the unsaved change
-  const [selected, setSelected] = useState(null);
+  const [chosen, setChosen] = useState(null);
   const [error, setError] = useState(null);
+  const [saving, setSaving] = useState(false);
   const indexOf = (column) => columns.findIndex(({ name: other }) => other === column);
   const pick = (row, names) => Object.fromEntries(names.map((column) => [column, row[indexOf(column)]]));
-  const keyOf = (row) => pick(row, structure.key);
-  const titleOf = (row) => Object.values(keyOf(row)).join(', ').slice(0, 60);
+  const keyOf = (row) =>
+    Object.fromEntries(structure.key.map((part) => [part, typed(row[indexOf(part)], columns[indexOf(part)])]));
+  const titleOf = (row) => shortened(Object.values(pick(row, structure.key)).join(', '), 60);
   const isSame = (row, other) =>
-    Boolean(other && structure.key.length) && Object.values(keyOf(row)).every((value, index) => value === Object.values(keyOf(other))[index]);
+    Boolean(other && structure.key.length) && structure.key.map(indexOf).every((index) => row[index] === other[index]);
+  const selected = api.data?.rows.find((row) => isSame(row, chosen));
+  const load = (row, index) =>
+    send(endpoints.wholeValue(db, name, keyOf(row), columns[index].name)).then(({ rows: [found] }) => {
+      if (found) row[index] = found[0];
+      else notify('The row was deleted meanwhile', 'warn');
+      return Boolean(found);
+    }, notifyFailure);
 
   const edit = {
-    allows: (column) => !readOnly && !structure.key.includes(column),
+    allows: (column) =>
+      !readOnly && !saving && !structure.key.includes(column) && !isGenerated(columns[indexOf(column)]),
     valueOf: (row, column) => (isSame(row, draft?.row) ? draft.values[column] : undefined),
     set: (row, column, value) => {
-      if (draft && !isSame(row, draft.row)) return notify('Save or discard the other row first');
+      if (draft && !isSame(row, draft.row)) return notify('Save or discard the other row first', 'warn');
       const values = { ...draft?.values, [column]: value };
       if (pick(row, [column])[column] === value) delete values[column];
       setDraft(Object.keys(values).length ? { row, values } : null);
     },
   };
-  const turnTo = (place, after = places.current[place]) => setQuery({ offset: place || '', after: after ?? '' });
+  const turnTo = (place, next = places[place]) => setQuery({ offset: place || '', after: next });
   const before = draft && pick(draft.row, Object.keys(draft.values));
   const request = draft && endpoints.updateRow(db, name, keyOf(draft.row), draft.values, before);
   const discard = () => {
@@ -127,14 +154,16 @@ function Rows({ db, name, structure, query }) {
     setError(null);
   };
   const save = async () => {
+    setSaving(true);
     try {
       const { seq } = await send(request);
+      await api.reload(); // or the old values would show for a moment
       discard();
-      api.reload();
       notify(html`Saved as transaction <${Seq} value=${seq} />`);
     } catch (problem) {
       setError(problem);
     }
+    setSaving(false);
   };
   const insertRow = () =>
     confirmAction({
@@ -145,9 +174,12 @@ function Rows({ db, name, structure, query }) {
       success: 'Row inserted',
       onDone: api.reload,
       request: (values) =>
-        endpoints.insertRow(db, name, Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined))),
+        endpoints.insertRow(db, name, Object.fromEntries(Object.entries(values)
+          .filter(([, value]) => value !== undefined)
+          .map(([column, value]) => [column, typed(value, columns[indexOf(column)])]))),
       form: ({ values, set }) => html`<div class="form-grid">
-        ${columns.map((column) => html`<${Input} key=${column.name} label=${column.name} hint=${column.type}
+        ${columns.filter((column) => !isGenerated(column)).map((column) => html`<${Input} key=${column.name}
+            label=${column.name} hint=${base64Of('', column) === null ? column.type : `${column.type}, as Base64`}
             placeholder=${whenOmitted(column)} value=${values[column.name] ?? ''}
             onInput=${(event) => set({ [column.name]: event.target.value || undefined })} />`)}
       </div>`,
@@ -160,23 +192,27 @@ function Rows({ db, name, structure, query }) {
       request: endpoints.deleteRow(db, name, keyOf(selected)),
       success: `Row ${titleOf(selected)} was deleted`,
       onDone: api.reload,
-      text: `From ${db}.${name}.`,
+      typeToConfirm: /^[ -~]+$/.test(name) ? name : 'delete', // what every keyboard has
+      text: visible(`From ${db}.${name}:`),
+      form: () => html`<${Facts} items=${columns.slice(0, PREVIEWED_COLUMNS).map((column, index) =>
+        [column.name, html`<${Value} value=${selected[index]} column=${column} />`])} />`,
     });
 
   return html`
     <div class="toolbar">
       <${Filter} key=${name} columns=${columns} value=${query.filter} />
       <div class="tools">
+        <${Button} kind="plain" icon="reload" label="Reload rows" onClick=${api.reload} />
         <${Button} icon="plus" onClick=${insertRow}>Insert row</${Button}>
         <${Button} icon="trash" label="Delete selected row"
             disabledReason=${readOnly ?? (!selected && 'Select a row first')} onClick=${deleteRow} />
       </div>
     </div>
     <${Loaded} api=${api} rows=${14}>
-      ${({ rows, total, estimated, next, seq }) => html`
+      ${({ rows, total, estimated, more, next, seq }) => html`
         ${rows.length ? html`<${DataGrid} label=${`Rows of ${db}.${name}`} columns=${columns} rows=${rows} offset=${offset}
-            sort=${sort} onSort=${(column) => setQuery({ sort: column, offset: '', after: '' })} edit=${edit}
-            isSelected=${(row) => isSame(row, selected)} onSelect=${setSelected} />` : html`<${Empty} title="No rows">
+            sort=${sort} onSort=${(column) => setQuery({ sort: column, offset: '', after: '' })} edit=${edit} load=${load}
+            isSelected=${(row) => isSame(row, selected)} onSelect=${setChosen} />` : html`<${Empty} title="No rows">
               ${query.filter ? 'No row matches the filter.' : 'The table is empty.'}
             </${Empty}>`}
         ${draft && html`<section class="save-bar" aria-label="Unsaved changes">
@@ -187,16 +223,15 @@ function Rows({ db, name, structure, query }) {
             </span>`)}
           </p>
           <${Button} onClick=${discard}>Discard</${Button}>
-          <${Button} kind="primary" onClick=${save}>Save</${Button}>
-          ${error && html`<${ErrorMessage} error=${error} />`}
+          <${Button} kind="primary" disabled=${saving} onClick=${save}>Save</${Button}>
+          ${error && html`<${ErrorMessage} error=${error.current ? { ...error, remedy: 'Nothing was saved.' } : error} />`}
           ${error?.current && html`<${Button} onClick=${useCurrent}>Compare with the present values</${Button}>`}
           <${ShellCommand} request=${request} />
         </section>`}
         <footer class="pager">
-          <${Button} icon="left" label="Previous rows" disabled=${!offset}
-              onClick=${() => turnTo(Math.max(0, offset - PAGE_SIZE))} />
-          <${Button} icon="right" label="Next rows" disabled=${rows.length < PAGE_SIZE}
-              onClick=${() => turnTo(offset + PAGE_SIZE, next)} />
+          <${Button} icon="left" label="Previous rows" disabled=${!offset || api.stale} onClick=${() => turnTo(previous)} />
+          <${Button} icon="right" label="Next rows" disabled=${!more || api.stale}
+              onClick=${() => turnTo(offset + rows.length, next)} />
           <span>
             ${rows.length > 0 && `${number(offset + 1)}–${number(offset + rows.length)}`}
             ${rows.length > 0 && total !== null && ` of ${estimated ? 'about ' : ''}${number(Math.max(total, offset + rows.length))}`}
@@ -234,7 +269,7 @@ function Structure({ structure: { columns, key, indexes, foreignKeys, engine, ch
   `;
 }
 
-function TableView({ db, name, query }) {
+function TableView({ db, name, query, onRequest }) {
   const api = useApi(endpoints.table(db, name));
   const view = query.view ?? 'rows';
   return html`<div class="panel flush table-view">
@@ -242,26 +277,32 @@ function TableView({ db, name, query }) {
         options=${[['rows', 'Rows'], ['structure', 'Structure']]} onChange=${(next) => setQuery({ view: next })} />
     <${Loaded} api=${api} rows=${14}>
       ${(structure) => (view === 'structure' ? html`<${Structure} structure=${structure} />` : html`<${Rows} db=${db}
-          name=${name} structure=${structure} query=${query} />`)}
+          name=${name} structure=${structure} query=${query} onRequest=${onRequest} />`)}
     </${Loaded}>
   </div>`;
 }
 
+const firstStatement = ([db]) => (db
+  ? `CREATE TABLE ${endpoints.sqlName(db.name, 'customers')} (id INT PRIMARY KEY AUTO_INCREMENT, name VARCHAR(80))`
+  : 'CREATE DATABASE shop');
+
 export default function Data({ path: [db, name], query }) {
   const api = useApi(endpoints.databases());
+  const [rowsRequest, setRowsRequest] = useState(null);
   const first = api.data?.items.find(({ tables }) => tables.length);
   const wide = matchMedia('(min-width: 52rem)').matches;
   useEffect(() => {
     if (first && !name && wide) location.replace(href(['data', first.name, first.tables[0].name]));
   }, [first, name]);
   return html`<${Page} title=${name ? `${db}.${name}` : 'Data'} back=${name && !wide && [href('data'), 'Tables']}
-      request=${name ? endpoints.table(db, name) : endpoints.databases()}>
+      request=${rowsRequest ?? (name ? endpoints.table(db, name) : endpoints.databases())}>
     <${Loaded} api=${api} rows=${10}>
       ${({ items }) => (first || name ? html`<div class="data-browser ${name ? 'with-table' : ''}">
         <${TableList} databases=${items} current=${`${db}.${name}`} />
-        ${name && html`<${TableView} key=${`${db}.${name}`} db=${db} name=${name} query=${query} />`}
+        ${name && html`<${TableView} key=${`${db}.${name}`} db=${db} name=${name} query=${query}
+            onRequest=${setRowsRequest} />`}
       </div>` : html`<${Empty} title=${items.length ? 'No tables yet' : 'No databases yet'}
-          action=${html`<a class="button" href=${href('query')}>Open the editor</a>`}>
+          action=${html`<a class="button" href=${href('query', { sql: firstStatement(items) })}>Open the editor</a>`}>
         Create one here or with any MySQL client, or import a dump.
       </${Empty}>`)}
     </${Loaded}>

@@ -1,17 +1,19 @@
 // What the cluster did and why, and (audit log) what people did to it.
 import { html, useState, useStore } from '../preact.js';
 import { live, mergeEvents, send, useApi } from '../api.js';
-import { Button, Empty, Loaded, Page, Panel, Segmented, Seq, Status, Table, Tabs, TimeAgo } from '../components/common.js';
-import { notify } from '../components/dialog.js';
+import {
+  Button, Empty, Loaded, Page, Panel, Segmented, Seq, Status, Table, Tabs, Time, TimeAgo,
+} from '../components/common.js';
+import { notify, notifyFailure } from '../components/dialog.js';
 import * as endpoints from '../endpoints.js';
-import { dateTime, number, shortTime } from '../format.js';
+import { number } from '../format.js';
 import { setQuery } from '../router.js';
 
 /** With `details` it also shows what each node knew when a leader changed. */
 export function EventList({ events, details }) {
   return html`<ol class="event-list">
     ${events.map((event) => html`<li key=${event.id}>
-      <time datetime=${event.at} title=${dateTime(event.at)}>${shortTime(event.at)}</time>
+      <${Time} at=${event.at} />
       <div>
         <${Status} level=${event.level} detail=${event.detail}>
           ${event.text}
@@ -64,7 +66,7 @@ function Audit() {
       notify(`All ${number(entries)} entries are unchanged`);
       api.reload();
     } catch (error) {
-      notify(error.title);
+      notifyFailure(error);
     }
     setBusy(false);
   };
@@ -83,7 +85,7 @@ function Audit() {
               : item.action}
           </td>
           <td>${item.user}<small>${item.address}, ${item.client}</small></td>
-          <td class="wide">${shortTime(item.at)}</td>
+          <td class="wide"><${Time} at=${item.at} /></td>
           <td class="wide mono">${item.request}</td>
           <td class="number wide">${item.number}</td>
         </tr>`)}

@@ -1,5 +1,5 @@
 // Log in with the database account.
-import { html, useEffect, useState } from '../preact.js';
+import { html, useLayoutEffect, useState } from '../preact.js';
 import { send } from '../api.js';
 import { ErrorMessage, Input } from '../components/common.js';
 import { Logo } from '../components/icons.js';
@@ -10,14 +10,15 @@ export default function Login({ next }) {
   const [user, setUser] = useState('');
   const [password, setPassword] = useState('');
   const [state, setState] = useState({}); // { busy } | { error }
-  useEffect(() => {
+  useLayoutEffect(() => {
     document.title = 'Log in · Shared DB';
+    document.querySelector('.login input').focus();
   }, []);
   const submit = async (event) => {
     event.preventDefault();
     setState({ busy: true });
     await send(login(user, password)).then(
-      () => (next?.startsWith('#/') ? (location.hash = next) : navigate('overview')),
+      () => (next?.startsWith('#/') ? location.replace(next) : navigate('overview')),
       (error) => setState({ error }),
     );
   };
@@ -25,13 +26,14 @@ export default function Login({ next }) {
     <form class="panel" onSubmit=${submit}>
       <${Logo} size=${40} />
       <h1>Log in to Shared DB</h1>
-      <p class="hint">Use your database account on <b>${location.hostname}</b>.</p>
-      <${Input} label="User" autocomplete="username" required autofocus value=${user}
+      <p class="hint">Use a database account, such as <b>root</b>.</p>
+      <${Input} label="User" autocomplete="username" required value=${user}
           onInput=${(event) => setUser(event.target.value)} />
       <${Input} label="Password" type="password" autocomplete="current-password" value=${password}
           onInput=${(event) => setPassword(event.target.value)} />
       ${state.error && html`<${ErrorMessage} error=${state.error} />`}
       <button class="button primary" disabled=${state.busy}><span>Log in</span></button>
+      <small>After <code>./shareddb up</code>, the password of root is in <code>shareddb-data/password</code>.</small>
     </form>
   </main>`;
 }

@@ -6,7 +6,7 @@ import { Chart } from '../components/chart.js';
 import {
   Button, Facts, isLagging, lagText, Loaded, NodeBadge, Page, Panel, Seq, Skeleton, Status, Table, TimeAgo,
 } from '../components/common.js';
-import { OperationProgress } from '../components/dialog.js';
+import { notifyFailure, OperationProgress } from '../components/dialog.js';
 import * as endpoints from '../endpoints.js';
 import { bytes, compact, duration, number } from '../format.js';
 import { href } from '../router.js';
@@ -57,7 +57,7 @@ function NodeList({ cluster }) {
             <td><${NodeBadge} node=${node} />${node.reason && html`<small>${node.reason}</small>`}</td>
             <td class=${isLagging(node) ? 'warn' : ''}>
               ${lagText(node)}
-              <small><${Seq} value=${node.appliedSeq} /></small>
+              <small>Transaction <${Seq} value=${node.appliedSeq} /></small>
             </td>
             <td class="wide"><${DiskUsage} disk=${node.disk} /></td>
             <td class="number wide">${number(node.clients)}</td>
@@ -97,7 +97,7 @@ function NodeDetail({ id, cluster }) {
         <${Button} icon="trash" disabledReason=${limits.leave} onClick=${() => actions.removeNode(id)}>Remove</${Button}>
       `}>
     ${running && html`<div class="panel">
-      <${OperationProgress} operation=${running} onCancel=${() => send(endpoints.cancelOperation(running.id))} />
+      <${OperationProgress} operation=${running} onCancel=${() => send(endpoints.cancelOperation(running.id)).catch(notifyFailure)} />
     </div>`}
     <div class="columns">
       <${Panel} title="Status">

@@ -1,17 +1,18 @@
 // Is the cluster healthy, and if not, what is wrong? Then: traffic, recent events, and how many nodes may fail.
 import { html, useEffect, useMemo, useState, useStore } from '../preact.js';
-import { live, mergeEvents, useApi } from '../api.js';
+import { live, mergeEvents, useApi, useReload } from '../api.js';
 import { Chart } from '../components/chart.js';
 import { Empty, Facts, Loaded, Page, Panel, Segmented, Skeleton, Status, TimeAgo } from '../components/common.js';
 import { Topology } from '../components/topology.js';
 import * as endpoints from '../endpoints.js';
 import { compact } from '../format.js';
-import { href } from '../router.js';
+import { href, setQuery } from '../router.js';
 import { EventList } from './events.js';
 
 /** Metrics of the last `range`, continued with what the event stream reports. */
 export function useMetrics(range) {
   const api = useApi(endpoints.metrics(range));
+  useReload(api, 60_000); // so that the range moves on
   const { rates, now } = useStore(live);
   const [recent, setRecent] = useState([]);
   useEffect(() => {
@@ -38,13 +39,13 @@ export function useMetrics(range) {
 const rounded = (value) => compact(Math.round(value));
 const millis = (value) => (value < 10 ? value.toFixed(1) : value.toFixed(0));
 
-function Charts({ cluster }) {
-  const [range, setRange] = useState('1h');
+function Charts({ cluster, range = '1h' }) {
   const metrics = useMetrics(range);
   const followers = cluster.nodes.filter(({ id }) => id !== cluster.leader);
   return html`<${Panel} title="Performance"
       tools=${html`<${Segmented} label="Range" value=${range}
-          options=${[['15m', '15 min'], ['1h', '1 h'], ['6h', '6 h'], ['24h', '24 h']]} onChange=${setRange} />`}>
+          options=${[['15m', '15 min'], ['1h', '1 h'], ['6h', '6 h'], ['24h', '24 h']]}
+          onChange=${(next) => setQuery({ range: next })} />`}>
     <${Loaded} api=${metrics} rows=${6}>
       ${({ times, series, markers }) => {
         const chart = (title, unit, format, lines) => html`<${Chart} title=${title} unit=${unit} times=${times}
@@ -100,14 +101,19 @@ function Protection({ cluster }) {
         'Nodes that may fail',
         quorum.canLose ? `${quorum.canLose} of ${quorum.voters}` : html`<${Status} level="warn">None</${Status}>`,
       ],
-      cluster.leader && ['Leader since', html`<${TimeAgo} at=${cluster.leaderSince} />`],
+      cluster.leader && ['Leader elected', html`<${TimeAgo} at=${cluster.leaderSince} />`],
       fullest && ['Fullest disk', `${fullest.id}, ${Math.round(used(fullest) * 100)} % used`],
     ]} />
   </${Panel}>`;
 }
 
+const NEW_CLUSTER_TRANSACTIONS = 1000; // the cluster writes some by itself
+
+/** Until there is a table. */
 function GettingStarted({ cluster }) {
-  const [, host, port] = cluster.nodes[0].mysql.match(/^(.*):(\d+)$/);
+  const { data } = useApi(endpoints.databases());
+  if (!data || data.items.some(({ tables }) => tables.length)) return null;
+  const [, host, port] = cluster.nodes.find(({ id }) => id === cluster.answeredBy).mysql.match(/^(.*):(\d+)$/);
   return html`<${Panel} title="Getting started">
     <ol class="steps">
       <li>
@@ -120,19 +126,23 @@ function GettingStarted({ cluster }) {
         <p>A dump of any MySQL or MariaDB server:</p>
         <pre class="code-block">mysql -h ${host} -P ${port} -u root -p ${'<'} dump.sql</pre>
       </li>
-      <li><h3>Explore</h3><p>Press <kbd>Ctrl K</kbd> to find any page, table or action.</p></li>
+      <li>
+        <h3>Explore</h3>
+        <p><a href=${href('data')}>Create a table</a>, or press <kbd>Ctrl K</kbd> to find any page or action.</p>
+      </li>
     </ol>
   </${Panel}>`;
 }
 
-export default function Overview() {
+export default function Overview({ query }) {
   const { cluster, connected, rates } = useStore(live);
   if (!cluster) return html`<${Page} title="Overview"><${Skeleton} rows=${10} /></${Page}>`;
   const { level, sentence, advice } = cluster.health;
   return html`
     <div class="health ${connected === false ? 'unknown' : level}"><${Page} title=${sentence} lead=${advice} request=${endpoints.cluster()} /></div>
     <${Topology} cluster=${cluster} rates=${rates} />
-    ${cluster.committedSeq === '0' ? html`<${GettingStarted} cluster=${cluster} />` : html`<${Charts} cluster=${cluster} />`}
+    ${Number(cluster.committedSeq) < NEW_CLUSTER_TRANSACTIONS && html`<${GettingStarted} cluster=${cluster} />`}
+    <${Charts} cluster=${cluster} range=${query.range} />
     <div class="columns main-side"><${RecentEvents} /><${Protection} cluster=${cluster} /></div>
   `;
 }

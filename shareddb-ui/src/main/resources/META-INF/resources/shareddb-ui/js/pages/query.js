@@ -1,13 +1,13 @@
 // SQL editor. Read-only until writes are allowed; each result names the node and the transaction it was read at.
-import { html, useEffect, useMemo, useRef, useState } from '../preact.js';
+import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '../preact.js';
 import { send, useApi } from '../api.js';
 import { Button, copyText, Empty, ErrorMessage, Page, Segmented, Seq, Skeleton, Status } from '../components/common.js';
-import { DataGrid } from '../components/data-grid.js';
+import { DataGrid, isNumeric } from '../components/data-grid.js';
 import { notify } from '../components/dialog.js';
-import { parametersOf, SqlEditor } from '../components/sql-editor.js';
+import { parametersOf, SqlEditor, statementAt } from '../components/sql-editor.js';
 import * as endpoints from '../endpoints.js';
 import { download, toCsv, toJson } from '../export.js';
-import { duration, number } from '../format.js';
+import { duration, number, plural, shortened } from '../format.js';
 import { href } from '../router.js';
 
 const STORAGE_KEY = 'shareddb.queries';
@@ -35,17 +35,17 @@ function sortRows(rows, columns, sort) {
   const index = columns.findIndex(({ name }) => name === sort.replace(/^-/, ''));
   if (index < 0) return rows;
   const direction = sort.startsWith('-') ? -1 : 1;
-  const numeric = /int|decimal|float|double|year/i.test(columns[index].type);
+  const numeric = isNumeric(columns[index]);
   const collator = new Intl.Collator();
   const byText = (a, b) => collator.compare(String(a), String(b));
-  const compare = (a, b) => (numeric ? a - b || byText(a, b) : byText(a, b)); // equal as doubles: the digits decide
+  const compare = (a, b) => (numeric ? a - b || Math.sign(a) * byText(a, b) : byText(a, b)); // equal as doubles: the digits decide
   return [...rows].sort(({ [index]: a }, { [index]: b }) => {
     if (a === null || b === null) return direction * ((a !== null) - (b !== null));
     return direction * compare(a, b);
   });
 }
 
-function Result({ result }) {
+function Result({ result, place }) {
   const { columns, rows, changedRows, millis, node, role, seq, truncated } = result;
   const [sort, setSort] = useState('');
   const sorted = useMemo(() => sortRows(rows, columns, sort), [rows, sort]);
@@ -54,14 +54,15 @@ function Result({ result }) {
     <header>
       <p role="status">
         <${Status} level=${truncated ? 'warn' : 'ok'}>
-          <b>${hasRows ? `${number(rows.length)} rows` : `${number(changedRows ?? 0)} rows changed`}</b>
+          ${place && `${place}: `}
+          <b>${hasRows ? plural(rows.length, 'row') : `${plural(changedRows ?? 0, 'row')} changed`}</b>
           ${truncated && ' (limit reached)'} in ${duration(millis)}
           ${' '}from <a href=${href(['nodes', node])}>${node}</a> (${role}) at transaction <${Seq} value=${seq} />
         </${Status}>
       </p>
       ${hasRows && html`<div class="tools">
-        <${Button} icon="download" onClick=${() => download('result.csv', toCsv(result))}>CSV</${Button}>
-        <${Button} icon="download" onClick=${() => download('result.json', toJson(result))}>JSON</${Button}>
+        <${Button} icon="download" onClick=${() => download('result.csv', toCsv({ columns, rows: sorted }))}>CSV</${Button}>
+        <${Button} icon="download" onClick=${() => download('result.json', toJson({ columns, rows: sorted }))}>JSON</${Button}>
       </div>`}
     </header>
     ${hasRows && html`<${DataGrid} label="Result" columns=${columns} rows=${sorted} sort=${sort} onSort=${setSort} />`}
@@ -74,54 +75,76 @@ function Suggestions({ databases, onChoose }) {
   return html`<${Empty} title="No result yet"
       action=${html`<div class="suggestions">
         ${tables.map((table) => html`<${Button} key=${table} onClick=${() => onChoose(`SELECT * FROM ${table} LIMIT 100`)}>
-          ${table}
+          ${shortened(table, 32)}
         </${Button}>`)}
       </div>`}>
     Press <kbd>Ctrl Enter</kbd> to run the query.${tables.length > 0 && ' Or look into a table:'}
   </${Empty}>`;
 }
 
-export default function Query({ query: { sql: linkedSql } }) {
-  const [tabs, setTabs] = useState(() => {
-    const saved = loadTabs();
-    if (!linkedSql || saved.some(({ sql }) => sql === linkedSql)) return saved;
-    return [...saved.filter(({ sql }) => sql), { id: Date.now(), name: 'From link', sql: linkedSql, parameters: {} }];
-  });
-  const [currentId, setCurrentId] = useState(() => (tabs.find(({ sql }) => sql === linkedSql) ?? tabs[0]).id);
+/** A link never allows writes, and runs nothing. Parameters stand in it as ":name". */
+const linkTo = ({ sql, database, parameters }) =>
+  href('query', { sql, database, ...Object.fromEntries(parametersOf(sql).map((name) => [`:${name}`, parameters[name]])) });
+
+function tabOf({ sql, database, ...rest }) {
+  const parameters = Object.fromEntries(parametersOf(sql).map((name) => [name, rest[`:${name}`]]));
+  return { id: Date.now(), name: 'From link', sql, database, parameters };
+}
+
+const READ_ONLY = { title: 'This statement may change something', detail: 'It was not run: writes are not allowed here.' };
+
+export default function Query({ query }) {
+  const [tabs, setTabs] = useState(loadTabs);
+  const [currentId, setCurrentId] = useState(tabs.at(-1).id);
+  const textarea = useRef();
+  useLayoutEffect(() => {
+    if (!query.sql) return;
+    const linked = tabOf(query);
+    const known = tabs.find((one) => linkTo(one) === linkTo(linked));
+    if (!known) setTabs([...tabs.filter(({ sql }) => sql), linked]);
+    setCurrentId((known ?? linked).id);
+  }, [query]);
   const [results, setResults] = useState({}); // by tab: { running } | { data } | { error }
   const databases = useApi(endpoints.databases());
   const items = databases.data?.items ?? [];
   const tab = tabs.find(({ id }) => id === currentId) ?? tabs[0];
   const result = results[tab.id];
-  const schema = useMemo(() => {
-    const tablesOf = items.filter(({ name }) => !tab.database || name === tab.database).flatMap(({ tables }) => tables);
-    return Object.fromEntries(tablesOf.map(({ name, columns }) => [name, columns ?? []]));
-  }, [databases.data, tab.database]);
-  useEffect(() => saveTabs(tabs), [tabs]);
+  useLayoutEffect(() => saveTabs(tabs), [tabs]);
   const running = useRef({});
   useEffect(() => () => Object.values(running.current).forEach((request) => request.abort()), []);
 
   const update = (changes) => setTabs(tabs.map((one) => (one === tab ? { ...one, ...changes } : one)));
   const names = parametersOf(tab.sql);
-  const requestFor = (sql) =>
+  const requestFor = (sql, write = tab.write) =>
     endpoints.query({
       sql,
       database: tab.database,
       parameters: Object.fromEntries(names.map((name) => [name, tab.parameters[name] ?? ''])),
-      consistency: tab.consistency ?? 'session',
-      write: Boolean(tab.write),
+      consistency: tab.consistency ?? 'node',
+      write: Boolean(write),
       limit: tab.limit ?? LIMITS[0],
     });
   const request = requestFor(tab.sql);
-  const run = async (explain) => {
-    if (result?.running || !tab.sql.trim()) return;
+  const execute = async ({ text, place }, write = tab.write) => {
+    if (result?.running || !text.trim()) return;
     const finish = (outcome) => setResults((before) => ({ ...before, [tab.id]: outcome }));
     const abort = (running.current[tab.id] = new AbortController());
     finish({ running: true });
-    await send(explain === true ? requestFor(`EXPLAIN ${tab.sql}`) : request, abort.signal).then(
-      (data) => finish({ data }),
-      (error) => finish(error.name === 'AbortError' ? undefined : { error }),
+    await send(requestFor(text, write), abort.signal).then(
+      (data) => finish({ data, place }),
+      (error) => finish(error.name === 'AbortError' ? undefined : { error, text, place }),
     );
+    if (write) databases.reload();
+  };
+  const chosen = () => {
+    const { value, selectionStart: from, selectionEnd: to } = textarea.current;
+    return from < to ? { text: value.slice(from, to), place: 'Selection' } : statementAt(value, to);
+  };
+  const run = () => execute(chosen());
+  const explain = () => tab.sql.trim() && execute({ text: `EXPLAIN ${chosen().text}`, place: 'Plan' }, false);
+  const lookInto = (sql) => {
+    update({ sql });
+    execute({ text: sql }, false);
   };
   const addTab = () => {
     const id = Date.now();
@@ -136,7 +159,7 @@ export default function Query({ query: { sql: linkedSql } }) {
     setCurrentId(rest[0].id);
   };
   const copyLink = async () => {
-    await copyText(location.origin + location.pathname + href('query', { sql: tab.sql }));
+    await copyText(location.origin + location.pathname + linkTo(tab));
     notify('Link copied');
   };
 
@@ -152,12 +175,13 @@ export default function Query({ query: { sql: linkedSql } }) {
         <${Button} kind="plain" icon="plus" label="New query" onClick=${addTab} />
         ${tabs.length > 1 && html`<${Button} kind="plain" icon="close" label=${`Close ${tab.name}`} onClick=${closeTab} />`}
       </div>
-      <${SqlEditor} key=${tab.id} value=${tab.sql} schema=${schema} onChange=${(sql) => update({ sql })} onRun=${run} />
+      <${SqlEditor} key=${tab.id} value=${tab.sql} databases=${items} database=${tab.database} textarea=${textarea}
+          onChange=${(sql) => update({ sql })} onRun=${run} />
       <div class="toolbar">
         ${result?.running
           ? html`<${Button} icon="stop" onClick=${() => running.current[tab.id].abort()}>Cancel</${Button}>`
           : html`<${Button} kind="primary" icon="play" title="Ctrl Enter" onClick=${run}>Run</${Button}>`}
-        <${Button} onClick=${() => run(true)}>Explain</${Button}>
+        <${Button} onClick=${explain}>Explain</${Button}>
         <${Button} kind="plain" icon="link" label="Copy a link to this query" onClick=${copyLink} />
         ${names.map((name) => html`<label class="parameter" key=${name}>
           <span class="mono">:${name}</span>
@@ -173,22 +197,25 @@ export default function Query({ query: { sql: linkedSql } }) {
               onChange=${(event) => update({ limit: Number(event.target.value) })}>
             ${LIMITS.map((limit) => html`<option key=${limit} value=${limit}>${number(limit)} rows</option>`)}
           </select>
-          <${Segmented} label="Consistency of reads" value=${tab.consistency ?? 'session'}
+          <${Segmented} label="Consistency of reads" value=${tab.consistency ?? 'node'}
               options=${[
                 ['eventual', 'Eventual'],
-                ['session', 'Session'],
+                ['node', 'Node'], // not "session": each query has a new one
                 ['strong', 'Strong'],
               ]} onChange=${(consistency) => update({ consistency })} />
           <label class="checkbox">
-            <input type="checkbox" checked=${tab.write} onChange=${(event) => update({ write: event.target.checked })} />
+            <input type="checkbox" checked=${Boolean(tab.write)} onChange=${(event) => update({ write: event.target.checked })} />
             Allow writes
           </label>
         </div>
       </div>
     </div>
-    ${!result && html`<${Suggestions} databases=${items} onChoose=${(sql) => update({ sql })} />`}
+    ${!result && html`<${Suggestions} databases=${tab.sql.trim() ? [] : items} onChoose=${lookInto} />`}
     ${result?.running && html`<div class="panel"><${Skeleton} rows=${8} /></div>`}
-    ${result?.error && html`<${ErrorMessage} error=${result.error} />`}
-    ${result?.data && html`<${Result} key=${tab.id} result=${result.data} />`}
+    ${result?.error?.code === 'read-only' ? html`<${ErrorMessage} error=${READ_ONLY}>
+      <${Button} onClick=${() => execute(result, true)}>Run it as a write</${Button}>
+      <pre class="code-block">${shortened(result.text, 1000)}</pre>
+    </${ErrorMessage}>` : result?.error && html`<${ErrorMessage} error=${result.error} />`}
+    ${result?.data && html`<${Result} key=${tab.id} result=${result.data} place=${result.place} />`}
   </${Page}>`;
 }

@@ -1,13 +1,15 @@
 // Every transaction in order: find it on the timeline, see its rows before and after, and revert it.
 import { html, useState } from '../preact.js';
 import { may, send, useApi, useReload } from '../api.js';
-import { Button, Empty, ErrorMessage, Facts, Loaded, Page, Panel, Segmented, Seq, Status, Table } from '../components/common.js';
+import {
+  Button, Empty, ErrorMessage, Facts, Loaded, NotAllowed, Page, Panel, Segmented, Seq, Status, Table,
+} from '../components/common.js';
 import { confirmAction, notify } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
 import { ConflictTable, RowChanges, RowCounts } from '../components/row-changes.js';
 import { Timeline } from '../components/timeline.js';
 import * as endpoints from '../endpoints.js';
-import { bytes, clock, dateTime, number } from '../format.js';
+import { bytes, clock, dateTime, plural, shortened, visible } from '../format.js';
 import { href, setQuery } from '../router.js';
 
 const RANGES = [
@@ -25,11 +27,13 @@ const KINDS = [
   ['schema', 'Schema changes'],
 ];
 
-async function revert(seq) {
+async function revert(seq, reload) {
   const preview = await send(endpoints.dryRun(endpoints.revertTransaction(seq, 'keep')));
   confirmAction({
     title: 'Revert this transaction',
-    action: `Revert ${number(preview.rows)} rows`,
+    action: `Revert ${plural(preview.rows, 'row')}`,
+    kind: 'danger',
+    typeToConfirm: seq,
     wide: true,
     values: { onConflict: 'keep' },
     text: html`A new transaction restores the previous values. Everything since <${Seq} value=${seq} /> stays.`,
@@ -49,7 +53,10 @@ async function revert(seq) {
             ]} onChange=${(onConflict) => set({ onConflict })} />
       `}
     `,
-    onDone: ({ rows }) => notify(`${number(rows)} rows were reverted`),
+    onDone: ({ rows }) => {
+      reload();
+      notify(`${plural(rows, 'row was', 'rows were')} reverted`);
+    },
   });
 }
 
@@ -85,8 +92,8 @@ function TransactionList({ page: { items, before, complete }, current, query }) 
           <time datetime=${item.at} title=${dateTime(item.at)}>${clock(item.at)}</time>
           <${Seq} value=${item.seq} />
           <span class="tables">
-            ${item.tables.map((table) => html`<span key=${table.name}>${table.name} <${RowCounts} ...${table} /></span>`)}
-            ${item.statement && html`<span class="mono">${item.statement.slice(0, 200)}</span>`}
+            ${item.tables.map((table) => html`<span key=${table.name}>${visible(table.name)} <${RowCounts} ...${table} /></span>`)}
+            ${item.statement && html`<span class="mono">${shortened(item.statement, 200)}</span>`}
           </span>
         </a>
       </li>`)}
@@ -98,12 +105,12 @@ function TransactionList({ page: { items, before, complete }, current, query }) 
   `;
 }
 
-function TransactionDetail({ seq, query }) {
+function TransactionDetail({ seq, query, reload }) {
   const api = useApi(endpoints.transaction(seq));
   const [state, setState] = useState({}); // { busy } | { error }
   const ask = async () => {
     setState({ busy: true });
-    setState(await revert(seq).then(() => ({}), (error) => ({ error })));
+    setState(await revert(seq, reload).then(() => ({}), (error) => ({ error })));
   };
   return html`<${Panel} title=${html`Transaction <${Seq} value=${seq} />`}
       tools=${html`<a class="button plain icon-only" aria-label="Close" href=${href('time-machine', query)}>
@@ -112,8 +119,8 @@ function TransactionDetail({ seq, query }) {
     <${Loaded} api=${api} rows=${8}>
       ${(data) => html`
         ${!data.complete && html`<p><${Status} level="warn">Large: the counts are of its beginning</${Status}></p>`}
-        ${data.statement && html`<pre class="code-block">${data.statement}</pre>`}
-        ${data.changes.length > 0 && may('operate') && html`<div class="actions">
+        ${data.statement && html`<pre class="code-block">${visible(data.statement)}</pre>`}
+        ${data.changes.length > 0 && html`<div class="actions">
           <${Button} icon="revert" disabled=${state.busy} onClick=${ask}>Revert …</${Button}>
         </div>`}
         ${state.error && html`<${ErrorMessage} error=${state.error} />`}
@@ -128,13 +135,14 @@ function TransactionDetail({ seq, query }) {
   </${Panel}>`;
 }
 
-export default function TimeMachine({ path: [current], query }) {
+function History({ path: [current], query }) {
   const { range = '1h', table, kind, text, from, to, before } = query;
   const filter = { range, table, kind, text, from, to, before };
   const histogram = useApi(endpoints.transactionHistogram({ range, table }));
   const list = useApi(endpoints.transactions(filter));
   useReload(histogram, 15000);
   return html`<${Page} title="Time machine" request=${endpoints.transactions(filter)}
+      actions=${html`<${Button} kind="plain" icon="reload" label="Reload transactions" onClick=${list.reload} />`}
       lead="Every change that the log still holds. Look at its rows before and after, and take it back.">
     <${Filters} query=${query} />
     <div class="panel">
@@ -151,7 +159,12 @@ export default function TimeMachine({ path: [current], query }) {
           ${(page) => html`<${TransactionList} page=${page} current=${current} query=${query} />`}
         </${Loaded}>
       </${Panel}>
-      ${current && html`<${TransactionDetail} key=${current} seq=${current} query=${query} />`}
+      ${current && html`<${TransactionDetail} key=${current} seq=${current} query=${query} reload=${list.reload} />`}
     </div>
   </${Page}>`;
+}
+
+export default function TimeMachine(view) {
+  if (may('operate')) return html`<${History} ...${view} />`;
+  return html`<${Page} title="Time machine"><${NotAllowed} what="see the history of all tables" /></${Page}>`;
 }
