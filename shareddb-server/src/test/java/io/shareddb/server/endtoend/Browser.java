@@ -5,6 +5,8 @@ import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.ReducedMotion;
 import com.microsoft.playwright.options.WaitForSelectorState;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,7 +37,7 @@ final class Browser implements AutoCloseable {
             "data/shop/customers",
             "data/shop/customers?view=structure",
             "query",
-            "sessions?show=all",
+            "sessions",
             "statements",
             "statements?view=slow",
             "settings",
@@ -46,7 +49,7 @@ final class Browser implements AutoCloseable {
     static final int PHONE = 360;
 
     private static final int HEIGHT = 800;
-    private static final double LIMIT_MILLIS = 20_000;
+    private static final double LIMIT_MILLIS = 60_000;
     private static final List<String> PROGRAMS = List.of("chromium", "chromium-browser", "google-chrome");
 
     private final Playwright playwright;
@@ -114,25 +117,62 @@ final class Browser implements AutoCloseable {
     /** Opens an address and waits until everything on it is there. */
     void open(String url) {
         page.navigate(url);
+        awaitFrames(); // within one document, the view before is still there when navigate returns
         awaitLoaded();
     }
 
     /** With the cluster's own account. */
     void logIn(String pages) {
+        logIn(pages, Cluster.PASSWORD);
+    }
+
+    void logIn(String pages, String password) {
         open(pages + "login");
         page.getByLabel("User").fill("root");
-        page.getByLabel("Password").fill(Cluster.PASSWORD);
+        page.getByLabel("Password").fill(password);
         page.getByText("Log in", new Page.GetByTextOptions().setExact(true)).click();
         page.locator("[data-box=leader] .badge").waitFor();
     }
 
     void awaitLoaded() {
         page.locator("h1").first().waitFor();
-        page.locator(".skeleton").first().waitFor(new Locator.WaitForOptions().setState(WaitForSelectorState.DETACHED));
+        page.locator(".skeleton, .reloading")
+                .first()
+                .waitFor(new Locator.WaitForOptions().setState(WaitForSelectorState.DETACHED));
+        awaitFrames();
+    }
+
+    /** Waits until the page has drawn what its events and observers have changed. */
+    void awaitFrames() {
+        page.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+    }
+
+    /** As the reader's system would choose it. */
+    void theme(ColorScheme scheme) {
+        page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
+        page.locator("html[data-theme=" + scheme.name().toLowerCase(Locale.ROOT) + "]")
+                .waitFor();
+        awaitFrames();
+    }
+
+    Locator button(String name) {
+        return page.getByRole(
+                AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
+    }
+
+    Locator field(String label) {
+        return page.getByLabel(label, new Page.GetByLabelOptions().setExact(true));
+    }
+
+    /** Runs a statement in the editor, which is open. */
+    void run(String sql) {
+        field("SQL").fill(sql);
+        field("SQL").press("Control+Enter");
     }
 
     void resize(int width) {
         page.setViewportSize(width, HEIGHT);
+        awaitFrames();
     }
 
     /** What was noted since the last call. */

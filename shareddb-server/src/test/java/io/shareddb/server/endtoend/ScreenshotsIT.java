@@ -3,6 +3,7 @@ package io.shareddb.server.endtoend;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +38,11 @@ class ScreenshotsIT {
             "Ada Lindqvist", "Bram de Wit", "Chiara Conti", "Dawit Haile", "Elif Kaya", "Greta Vogel", "Hana Sato");
     private static final List<String> CITIES = List.of("Utrecht", "Gdańsk", "Lyon", "Porto", "Graz", "Aarhus");
 
+    private static final String QUERY = """
+            SELECT c.city, COUNT(*) AS orders, SUM(o.total) AS revenue
+            FROM shop.orders o JOIN shop.customers c ON c.id = o.customer_id
+            GROUP BY c.city ORDER BY revenue DESC""";
+
     @TempDir
     Path directory;
 
@@ -56,12 +63,17 @@ class ScreenshotsIT {
             }
             browser.logIn(cluster.pages(0));
             browser.page().waitForTimeout((double) IN_USE.toMillis());
-            for (String view : Browser.VIEWS) {
+            for (String view :
+                    Stream.concat(Browser.VIEWS.stream(), Stream.of("login")).toList()) {
                 browser.open(cluster.pages(0) + view);
+                if (view.equals("query")) {
+                    browser.run(QUERY);
+                    browser.awaitLoaded();
+                }
                 picture(browser, folder, view, "light");
-                browser.page().evaluate("document.documentElement.dataset.theme = 'dark'");
+                browser.theme(ColorScheme.DARK);
                 picture(browser, folder, view, "dark");
-                browser.page().evaluate("document.documentElement.dataset.theme = 'light'");
+                browser.theme(ColorScheme.LIGHT);
                 browser.resize(Browser.PHONE);
                 picture(browser, folder, view, "phone");
                 browser.resize(Browser.WIDE);
@@ -95,7 +107,9 @@ class ScreenshotsIT {
                     insert.setInt(3, i % 3 == 0 ? 1 : 0);
                     insert.addBatch();
                 }
+                connection.setAutoCommit(false); // or these writes would dwarf the curves
                 insert.executeBatch();
+                connection.commit();
             }
         }
     }

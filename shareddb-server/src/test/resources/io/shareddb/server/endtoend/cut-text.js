@@ -1,5 +1,5 @@
 () => {
-  const cut = [];
+  const cut = document.documentElement.scrollWidth > innerWidth ? ['the page scrolls sideways'] : [];
   const mayHide = '.data-grid, .sql-editor, pre, textarea, .sr-only, .skip-link, [aria-hidden=true], .uplot';
   const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   while (texts.nextNode()) {
