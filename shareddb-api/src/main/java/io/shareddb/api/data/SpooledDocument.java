@@ -13,8 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON answer that is complete before it is sent, so that an error in its last row is still a problem with a status. A
- * large one waits in a temporary file instead of the heap. One thread.
+ * A JSON answer that is complete before it is sent, so that an error in its last row is still a problem with a status.
+ * A large one waits in a temporary file instead of the heap. One thread.
  */
 final class SpooledDocument extends OutputStream {
     private static final String MEDIA_TYPE = "application/json";

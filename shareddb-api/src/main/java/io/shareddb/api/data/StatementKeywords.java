@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Tells a typing error from a write. A read-only session refuses both before an engine sees them. This class only chooses
- * the message; it never lets a statement through. Stateless.
+ * Tells a typing error from a write. A read-only session refuses both before an engine sees them. This class only
+ * chooses the message; it never lets a statement through. Stateless.
  */
 final class StatementKeywords {
     /** What statements of MariaDB and MySQL begin with. */

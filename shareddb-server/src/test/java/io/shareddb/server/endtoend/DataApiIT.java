@@ -321,7 +321,8 @@ class DataApiIT {
     void pageHoldsTheBeginningOfLongValuesIfAsked() throws Exception {
         execute(
                 "CREATE TABLE shop.documents (id INT PRIMARY KEY, body TEXT, scan BLOB, tags JSON) CHARSET utf8mb4",
-                "INSERT INTO shop.documents VALUES (1, REPEAT('ä', 501), REPEAT(0xff, 1001), NULL), (2, '', 0xff, '[1]')");
+                "INSERT INTO shop.documents VALUES (1, REPEAT('ä', 501), REPEAT(0xff, 1001), NULL),"
+                        + " (2, '', 0xff, '[1]')");
         JsonNode page = good(follower.get(SHOP + "documents/rows?maxValueBytes=1000&limit=2"));
         assertThat(page.at("/rows/0/1/beginning").textValue()).isEqualTo("ä".repeat(256));
         assertThat(page.at("/rows/0/2/bytes").intValue()).isEqualTo(1001);

@@ -97,7 +97,8 @@ export const rows = (db, name, page) => {
   const { offset, after, limit, sort, filter } = page;
   const where = whereClause(parseFilter(filter));
   const order = sort && ` ORDER BY ${sqlName(sort.replace(/^-/, ''))}${sort.startsWith('-') ? ' DESC' : ''}`;
-  const sql = `SELECT * FROM ${sqlName(db, name)}${where.sql}${order} LIMIT ${limit}${offset ? ` OFFSET ${offset}` : ''}`;
+  const sql =
+    `SELECT * FROM ${sqlName(db, name)}${where.sql}${order} LIMIT ${limit}${offset ? ` OFFSET ${offset}` : ''}`;
   const cli = `query ${shellQuote(sql)}${where.option}`;
   return get(`${tablePath(db, name)}/rows`, cli, { ...page, offset: (!after && offset) || '' });
 };
@@ -109,7 +110,7 @@ export const wholeValue = (db, name, key, column) => {
 };
 /** Rows are named by their primary key, { column: value }. */
 const rowPath = (db, name, key) =>
-  `${tablePath(db, name)}/rows/${Object.values(key).map((value) => encodeURIComponent(value.base64 ?? value)).join(',')}`;
+  `${tablePath(db, name)}/rows/${Object.values(key).map((one) => encodeURIComponent(one.base64 ?? one)).join(',')}`;
 /** `expected`: the values as they were read, so that nobody's newer change is overwritten. */
 export const updateRow = (db, name, key, values, expected) => {
   const [set, where] = [equalities(values), equalities(key, 'old_')];
@@ -146,7 +147,8 @@ export const sessions = () => get('/v1/sessions', 'sessions');
 export const killSession = (id) => endpoint('DELETE', `/v1/sessions/${id}`, { cli: `kill ${id}` });
 export const killQuery = (id) => endpoint('DELETE', `/v1/sessions/${id}/query`, { cli: `kill ${id} --query` });
 export const statements = (range) => get('/v1/statements', `statements --since ${shellQuote(range)}`, { range });
-export const slowStatements = (range) => get('/v1/statements/slow', `statements --slow --since ${shellQuote(range)}`, { range });
+export const slowStatements = (range) =>
+  get('/v1/statements/slow', `statements --slow --since ${shellQuote(range)}`, { range });
 
 // Audit log, secrets, tokens
 export const audit = () => get('/v1/audit', 'audit');

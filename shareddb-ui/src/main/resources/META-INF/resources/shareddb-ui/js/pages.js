@@ -18,7 +18,8 @@ export const loadedPages = createStore({});
 
 export async function loadPage({ path }) {
   if (loadedPages.get()[path]) return;
-  const outcome = await import(`./pages/${path}.js`).then(({ default: component }) => ({ component }), (error) => ({ error }));
+  const outcome = await import(`./pages/${path}.js`)
+    .then(({ default: component }) => ({ component }), (error) => ({ error }));
   loadedPages.set((before) => ({ ...before, [path]: outcome }));
 }
 

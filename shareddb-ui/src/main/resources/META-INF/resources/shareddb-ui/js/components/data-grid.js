@@ -10,7 +10,8 @@ const CHARACTER_REM = 0.455; // of the monospace font at its size in the grid
 const STEP = 8; // rows and columns enter and leave by so many at once
 const MOST_INLINE_CHARACTERS = 120;
 
-export const isNumeric = ({ type = '' }) => /^(?:(?:tiny|small|medium|big)?int|decimal|float|double|year|numeric)/i.test(type);
+export const isNumeric = ({ type = '' }) =>
+  /^(?:(?:tiny|small|medium|big)?int|decimal|float|double|year|numeric)/i.test(type);
 function length(value, column = {}) {
   if (value === null || value === '') return 5;
   const characters = String(value.beginning ?? value).length;

@@ -33,7 +33,8 @@ export function RowChanges({ changes, total }) {
       return html`
         <h3 class="table-name"><a href=${href(['data', ...name.split('.')])}>${visible(name)}</a></h3>
         <${Table} label=${`Changes in ${name}`}
-            columns=${[[html`<span class="sr-only">Change</span>`, 'sign'], ...shown.map(({ column }) => [visible(column), 'mono'])]}>
+            columns=${[[html`<span class="sr-only">Change</span>`, 'sign'],
+              ...shown.map(({ column }) => [visible(column), 'mono'])]}>
           ${rows.map(({ kind, before, after }, position) => html`<tr key=${position} class="change ${kind}">
             <td class="sign"><span aria-hidden="true">${KINDS[kind][0]}</span><span class="sr-only">${KINDS[kind][1]}</span></td>
             ${shown.map(({ column, index }) => html`<td key=${column} class="mono">

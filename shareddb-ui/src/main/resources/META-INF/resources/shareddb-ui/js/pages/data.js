@@ -211,7 +211,8 @@ function Rows({ db, name, structure, query, onRequest }) {
     <${Loaded} api=${api} rows=${14}>
       ${({ rows, total, estimated, more, next, seq }) => html`
         ${rows.length ? html`<${DataGrid} label=${`Rows of ${db}.${name}`} columns=${columns} rows=${rows} offset=${offset}
-            sort=${sort} onSort=${(column) => setQuery({ sort: column, offset: '', after: '' })} edit=${edit} load=${load}
+            sort=${sort} onSort=${(column) => setQuery({ sort: column, offset: '', after: '' })}
+              edit=${edit} load=${load}
             isSelected=${(row) => isSame(row, selected)} onSelect=${setChosen} />` : html`<${Empty} title="No rows">
               ${query.filter ? 'No row matches the filter.' : 'The table is empty.'}
             </${Empty}>`}
@@ -224,12 +225,14 @@ function Rows({ db, name, structure, query, onRequest }) {
           </p>
           <${Button} onClick=${discard}>Discard</${Button}>
           <${Button} kind="primary" disabled=${saving} onClick=${save}>Save</${Button}>
-          ${error && html`<${ErrorMessage} error=${error.current ? { ...error, remedy: 'Nothing was saved.' } : error} />`}
+          ${error && html`<${ErrorMessage}
+            error=${error.current ? { ...error, remedy: 'Nothing was saved.' } : error} />`}
           ${error?.current && html`<${Button} onClick=${useCurrent}>Compare with the present values</${Button}>`}
           <${ShellCommand} request=${request} />
         </section>`}
         <footer class="pager">
-          <${Button} icon="left" label="Previous rows" disabled=${!offset || api.stale} onClick=${() => turnTo(previous)} />
+          <${Button} icon="left" label="Previous rows" disabled=${!offset || api.stale}
+            onClick=${() => turnTo(previous)} />
           <${Button} icon="right" label="Next rows" disabled=${!more || api.stale}
               onClick=${() => turnTo(offset + rows.length, next)} />
           <span>
@@ -245,14 +248,17 @@ function Rows({ db, name, structure, query, onRequest }) {
 
 function Structure({ structure: { columns, key, indexes, foreignKeys, engine, charset } }) {
   return html`
-    <${Table} label="Columns" columns=${[['Column'], ['Type'], ['Nullable'], ['Default']]}>
+    <${Table} label="Columns" columns=${[['Column'], ['Type'], ['Nullable', 'wide'], ['Default', 'wide']]}>
       ${columns.map((column) => html`<tr key=${column.name}>
         <th scope="row" class="mono">
           ${column.name} ${key.includes(column.name) && html`<${Icon} name="key" size=${14} label="Primary key" />`}
         </th>
-        <td class="mono">${column.type}</td>
-        <td>${column.nullable ? 'yes' : 'no'}</td>
-        <td class="mono">${column.extra ?? column.default ?? '–'}</td>
+        <td class="mono">
+          ${column.type}
+          <small class="narrow">${column.nullable ? 'NULL' : 'NOT NULL'} ${column.default} ${column.extra}</small>
+        </td>
+        <td class="wide">${column.nullable ? 'yes' : 'no'}</td>
+        <td class="wide mono">${[column.default, column.extra].filter(Boolean).join(' ') || '–'}</td>
       </tr>`)}
     </${Table}>
     <${Table} label="Indexes" columns=${[['Index'], ['Columns'], ['Unique']]}>
@@ -294,7 +300,7 @@ export default function Data({ path: [db, name], query }) {
   useEffect(() => {
     if (first && !name && wide) location.replace(href(['data', first.name, first.tables[0].name]));
   }, [first, name]);
-  return html`<${Page} title=${name ? `${db}.${name}` : 'Data'} back=${name && !wide && [href('data'), 'Tables']}
+  return html`<${Page} title=${name ? `${db}.${name}` : 'Data'} back=${name && [href('data'), 'Tables']}
       request=${rowsRequest ?? (name ? endpoints.table(db, name) : endpoints.databases())}>
     <${Loaded} api=${api} rows=${10}>
       ${({ items }) => (first || name ? html`<div class="data-browser ${name ? 'with-table' : ''}">

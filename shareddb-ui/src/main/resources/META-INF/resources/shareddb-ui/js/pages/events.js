@@ -6,7 +6,7 @@ import {
 } from '../components/common.js';
 import { notify, notifyFailure } from '../components/dialog.js';
 import * as endpoints from '../endpoints.js';
-import { number } from '../format.js';
+import { number, plural } from '../format.js';
 import { setQuery } from '../router.js';
 
 /** With `details` it also shows what each node knew when a leader changed. */
@@ -73,7 +73,7 @@ function Audit() {
   return html`<${Loaded} api=${api} rows=${10}>
     ${({ chain, items }) => html`<${Panel} title="Audit log" flush
         hint=${html`<${Status} level=${chain.intact ? 'ok' : 'error'}>
-          ${number(chain.entries)} hash-chained entries, verified <${TimeAgo} at=${chain.verifiedAt} />
+          ${plural(chain.entries, 'entry', 'entries')} in a hash chain, verified <${TimeAgo} at=${chain.verifiedAt} />
         </${Status}>`}
         tools=${html`<${Button} disabled=${busy} onClick=${verify}>${busy ? 'Verifying …' : 'Verify now'}</${Button}>`}>
       <${Table} label="Audit log"
@@ -83,6 +83,7 @@ function Audit() {
             ${item.result === 'refused'
               ? html`<${Status} level="warn" detail=${item.reason}>${item.action}: refused</${Status}>`
               : item.action}
+            <small class="narrow"><${Time} at=${item.at} /></small>
           </td>
           <td>${item.user}<small>${item.address}, ${item.client}</small></td>
           <td class="wide"><${Time} at=${item.at} /></td>

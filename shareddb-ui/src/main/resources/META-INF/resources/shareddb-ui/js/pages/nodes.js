@@ -57,7 +57,7 @@ function NodeList({ cluster }) {
             <td><${NodeBadge} node=${node} />${node.reason && html`<small>${node.reason}</small>`}</td>
             <td class=${isLagging(node) ? 'warn' : ''}>
               ${lagText(node)}
-              <small>Transaction <${Seq} value=${node.appliedSeq} /></small>
+              <small>at <${Seq} value=${node.appliedSeq} /></small>
             </td>
             <td class="wide"><${DiskUsage} disk=${node.disk} /></td>
             <td class="number wide">${number(node.clients)}</td>
@@ -97,7 +97,8 @@ function NodeDetail({ id, cluster }) {
         <${Button} icon="trash" disabledReason=${limits.leave} onClick=${() => actions.removeNode(id)}>Remove</${Button}>
       `}>
     ${running && html`<div class="panel">
-      <${OperationProgress} operation=${running} onCancel=${() => send(endpoints.cancelOperation(running.id)).catch(notifyFailure)} />
+      <${OperationProgress} operation=${running}
+        onCancel=${() => send(endpoints.cancelOperation(running.id)).catch(notifyFailure)} />
     </div>`}
     <div class="columns">
       <${Panel} title="Status">

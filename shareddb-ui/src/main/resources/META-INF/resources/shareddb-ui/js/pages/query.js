@@ -38,7 +38,8 @@ function sortRows(rows, columns, sort) {
   const numeric = isNumeric(columns[index]);
   const collator = new Intl.Collator();
   const byText = (a, b) => collator.compare(String(a), String(b));
-  const compare = (a, b) => (numeric ? a - b || Math.sign(a) * byText(a, b) : byText(a, b)); // equal as doubles: the digits decide
+  const compare = (a, b) =>
+    (numeric ? a - b || Math.sign(a) * byText(a, b) : byText(a, b)); // equal as doubles: the digits decide
   return [...rows].sort(({ [index]: a }, { [index]: b }) => {
     if (a === null || b === null) return direction * ((a !== null) - (b !== null));
     return direction * compare(a, b);
@@ -61,8 +62,10 @@ function Result({ result, place }) {
         </${Status}>
       </p>
       ${hasRows && html`<div class="tools">
-        <${Button} icon="download" onClick=${() => download('result.csv', toCsv({ columns, rows: sorted }))}>CSV</${Button}>
-        <${Button} icon="download" onClick=${() => download('result.json', toJson({ columns, rows: sorted }))}>JSON</${Button}>
+        <${Button} icon="download"
+          onClick=${() => download('result.csv', toCsv({ columns, rows: sorted }))}>CSV</${Button}>
+        <${Button} icon="download"
+          onClick=${() => download('result.json', toJson({ columns, rows: sorted }))}>JSON</${Button}>
       </div>`}
     </header>
     ${hasRows && html`<${DataGrid} label="Result" columns=${columns} rows=${sorted} sort=${sort} onSort=${setSort} />`}
@@ -84,14 +87,16 @@ function Suggestions({ databases, onChoose }) {
 
 /** A link never allows writes, and runs nothing. Parameters stand in it as ":name". */
 const linkTo = ({ sql, database, parameters }) =>
-  href('query', { sql, database, ...Object.fromEntries(parametersOf(sql).map((name) => [`:${name}`, parameters[name]])) });
+  href('query', { sql, database,
+    ...Object.fromEntries(parametersOf(sql).map((name) => [`:${name}`, parameters[name]])) });
 
 function tabOf({ sql, database, ...rest }) {
   const parameters = Object.fromEntries(parametersOf(sql).map((name) => [name, rest[`:${name}`]]));
   return { id: Date.now(), name: 'From link', sql, database, parameters };
 }
 
-const READ_ONLY = { title: 'This statement may change something', detail: 'It was not run: writes are not allowed here.' };
+const READ_ONLY = { title: 'This statement may change something',
+  detail: 'It was not run: writes are not allowed here.' };
 
 export default function Query({ query }) {
   const [tabs, setTabs] = useState(loadTabs);
@@ -204,7 +209,8 @@ export default function Query({ query }) {
                 ['strong', 'Strong'],
               ]} onChange=${(consistency) => update({ consistency })} />
           <label class="checkbox">
-            <input type="checkbox" checked=${Boolean(tab.write)} onChange=${(event) => update({ write: event.target.checked })} />
+            <input type="checkbox" checked=${Boolean(tab.write)}
+              onChange=${(event) => update({ write: event.target.checked })} />
             Allow writes
           </label>
         </div>

@@ -92,7 +92,8 @@ function TransactionList({ page: { items, before, complete }, current, query }) 
           <time datetime=${item.at} title=${dateTime(item.at)}>${clock(item.at)}</time>
           <${Seq} value=${item.seq} />
           <span class="tables">
-            ${item.tables.map((table) => html`<span key=${table.name}>${visible(table.name)} <${RowCounts} ...${table} /></span>`)}
+            ${item.tables.map((table) => html`<span key=${table.name}>${visible(table.name)} <${RowCounts}
+              ...${table} /></span>`)}
             ${item.statement && html`<span class="mono">${shortened(item.statement, 200)}</span>`}
           </span>
         </a>
