@@ -5,10 +5,12 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Executes one statement and writes what it gives. One thread, one use. */
@@ -102,6 +104,9 @@ final class QueryRun {
                 throw e;
             }
         }
+        if (session.isExpired() && !request.options().write()) { // MySQL ends some statements without an error
+            throw new SQLTimeoutException("the statement was ended at its time limit");
+        }
         truncated |= hasMoreRows(statement);
         writer.end(summary(truncated, null, null));
     }
@@ -121,8 +126,8 @@ final class QueryRun {
     private static int writeHead(ResultSetMetaData about, ResultWriter writer) throws SQLException, IOException {
         List<Column> columns = new ArrayList<>();
         for (int i = 1; i <= about.getColumnCount(); i++) {
-            columns.add(new Column(
-                    about.getColumnLabel(i), about.getColumnTypeName(i).toLowerCase(Locale.ROOT)));
+            String name = Objects.requireNonNullElse(about.getColumnLabel(i), ""); // as of SELECT ''
+            columns.add(new Column(name, about.getColumnTypeName(i).toLowerCase(Locale.ROOT)));
         }
         writer.begin(columns);
         return columns.size();
