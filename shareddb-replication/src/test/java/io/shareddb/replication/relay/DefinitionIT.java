@@ -1,5 +1,6 @@
 package io.shareddb.replication.relay;
 
+import io.shareddb.replication.engine.sql.Quoting;
 import static io.shareddb.replication.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -75,6 +76,7 @@ class DefinitionIT {
                 define(fixture, session, "RENAME TABLE own TO renamed, utf8 TO utf8mb4");
                 run(session, "SELECT * FROM renamed");
                 byChance(fixture, session, new Random(seed));
+ atRunTime(fixture, session);
             }
             fixture.awaitApplied(follower);
             assertThat(content(follower)).as("seed=%d", seed).isEqualTo(content(leader));
@@ -86,6 +88,36 @@ class DefinitionIT {
         run(session, "CREATE TABLE unordered (v VARCHAR(9))", "BEGIN", "INSERT INTO unordered VALUES ('a')");
         run(leader, "INSERT INTO d.unordered VALUES ('b')");
         run(session, "COMMIT");
+    }
+
+    /** Text that is put together at run time gives the same rows, or is refused before anything has happened. */
+    private static void atRunTime(ReplicationFixture fixture, Connection session) throws SQLException {
+        run(session, "CREATE TABLE late (n INT)", "INSERT INTO late VALUES (1), (2)", "SET @t = 'late'");
+        define(fixture, session, "EXECUTE IMMEDIATE CONCAT('ALTER TABLE ', @t, ' ADD u CHAR(36) DEFAULT (UUID())')");
+        define(fixture, session, "CREATE PROCEDURE by_argument(s TEXT) EXECUTE IMMEDIATE s");
+        define(fixture, session, "CREATE PROCEDURE by_variable() BEGIN PREPARE s FROM @s; EXECUTE s; END");
+        for (String call : List.of("CALL by_argument(@s)", "CALL by_variable()", "BEGIN NOT ATOMIC EXECUTE IMMEDIATE @s; END")) {
+            for (String open : List.of(
+                    "alter table late add c char(36) default uuid()",
+                    "/* it's */ ALTER TABLE `late` ADD c DOUBLE COMMENT 'it\\'s' DEFAULT (1 +\nRAND ()) COMMENT ''",
+                    "/*!50000ALTER TABLE late ADD c INT DEFAULT (@v) */",
+                    "ALTER TABLE late ADD c INT DEFAULT NEXT VALUE FOR s",
+                    "ALTER TABLE late ADD c INT AUTO_INCREMENT PRIMARY KEY",
+                    "ALTER TABLE late ADD COLUMN `c` SERIAL",
+                    "ALTER IGNORE TABLE late ADD UNIQUE (n)")) {
+                run(session, "SET @s = " + Quoting.string(open));
+                assertThatThrownBy(() -> define(fixture, session, call), "%s: %s", call, open)
+                        .hasMessageContaining("send it as a statement of its own");
+            }
+            for (String exact : List.of(
+                    "ALTER TABLE late ADD COLUMN serial CHAR(20) DEFAULT 'ä@b' COMMENT 'UUID()', AUTO_INCREMENT = 5",
+                    "UPDATE late SET serial = LEFT('ALTER TABLE t ADD c INT AUTO_INCREMENT', 5)",
+                    "ALTER TABLE late ALTER serial SET DEFAULT (USER())",
+                    "ALTER TABLE late DROP serial")) {
+                run(session, "SET @s = " + Quoting.string(exact));
+                define(fixture, session, call);
+            }
+        }
     }
 
     private static void byChance(ReplicationFixture fixture, Connection session, Random random) throws SQLException {

@@ -30,6 +30,9 @@ import java.util.stream.Collectors;
  * keeps triggers and is seen by others at once.
  */
 final class ExactAlter {
+    /** Of every text that this class writes. */
+    static final String BEGINNING = "BEGIN NOT ATOMIC DECLARE shareddb_key,";
+
     private static final Pattern SEQUENCE_NAME =
             Pattern.compile("(?is)(?:NEXTVAL\\s*\\(|NEXT\\s+VALUE\\s+FOR\\s)\\s*(.*?)\\s*\\)?");
     private static final String FILL_RECIPE =
@@ -94,8 +97,7 @@ final class ExactAlter {
     String text() {
         boolean varies = columns().stream().anyMatch(NewColumn::variesByRow);
         boolean copies = alter.numbersRows() || varies;
-        out.append(
-                "BEGIN NOT ATOMIC DECLARE shareddb_key, shareddb_column, shareddb_columns, shareddb_counter LONGTEXT; ");
+        out.append(BEGINNING).append(" shareddb_column, shareddb_columns, shareddb_counter LONGTEXT; ");
         for (int i = 0; i < columns().size(); i++) {
             out.append("DECLARE shareddb_new_").append(i).append(" INT DEFAULT 1; ");
         }

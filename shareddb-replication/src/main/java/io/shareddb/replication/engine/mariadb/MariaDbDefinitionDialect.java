@@ -38,7 +38,7 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
     static final String OLD_MODE = "old_mode";
 
     private static final Refusal HIDDEN = new Refusal(
-            "this ALTER TABLE in a routine, event or variable",
+            "this ALTER TABLE in a routine, event, block or variable",
             "other nodes would compute other values for existing rows; send it as a statement of its own");
 
     private static final char UTF8_IS_UTF8MB4 = '4';
@@ -63,11 +63,11 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
 
     @Override
     public String question(String sql, boolean backslashEscapes) {
-        Optional<String> variable = DefinitionText.prepared(sql, backslashEscapes)
-                .map(Prepared::variable)
+        Optional<String> expression = DefinitionText.prepared(sql, backslashEscapes)
+                .map(Prepared::expression)
                 .filter(name -> !name.isEmpty());
-        if (variable.isPresent()) {
-            return "SELECT CONCAT((" + QUESTION.replace("%s", "'-'") + "),CHAR(10),COALESCE(" + variable.get()
+        if (expression.isPresent()) {
+            return "SELECT CONCAT((" + QUESTION.replace("%s", "'-'") + "),CHAR(10),COALESCE(" + expression.get()
                     + ",''))";
         }
         List<Definition> definitions = DefinitionText.of(sql, backslashEscapes, false);
@@ -83,6 +83,9 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
 
     @Override
     public Rewriting rewrite(String text, boolean backslashEscapes, String answer, Predicate<String> isTemporary) {
+        if (text.startsWith(ExactAlter.BEGINNING)) {
+            return Rewriting.to(text); // a prepared statement that a former leader has rewritten
+        }
         Optional<Prepared> prepared = DefinitionText.prepared(text, backslashEscapes);
         if (prepared.isPresent()) {
             return rewrite(prepared.get(), text, backslashEscapes, answer, isTemporary);
@@ -92,7 +95,7 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
         }
         boolean utf8Mb4 = !answer.isEmpty() && answer.charAt(0) == UTF8_IS_UTF8MB4;
         String session = answer.isEmpty() ? "" : answer.substring(FLAGS);
-        String sql = utf8Mb4 ? DefinitionText.withUtf8Mb4(text, backslashEscapes) : text;
+        String sql = DynamicSqlGuard.addTo(utf8Mb4 ? DefinitionText.withUtf8Mb4(text, backslashEscapes) : text, backslashEscapes);
         boolean ordered = !answer.isEmpty() && answer.charAt(1) == ORDERED;
         StringBuilder out = new StringBuilder(sql.length() + session.length() + 32);
         int from = 0;
@@ -124,19 +127,19 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
     private Rewriting rewrite(
             Prepared prepared, String sql, boolean backslashEscapes, String answer, Predicate<String> isTemporary) {
         int line = answer.indexOf('\n');
-        String text = prepared.variable().isEmpty() ? prepared.text() : answer.substring(line + 1);
+        String text = prepared.expression().isEmpty() ? prepared.text() : answer.substring(line + 1);
         String flags = line < 0 ? answer : answer.substring(0, line);
         Rewriting inner = rewrite(text, backslashEscapes, flags, isTemporary);
-        if (inner.sql().equals(text)) {
-            return new Rewriting(sql, false, inner.refusal());
-        }
-        if (!prepared.variable().isEmpty() && text.chars().anyMatch(c -> c > 0x7f)) {
+        boolean changed = !inner.sql().equals(text);
+        if (changed && !prepared.expression().isEmpty() && text.chars().anyMatch(c -> c > 0x7f)) {
             return new Rewriting(sql, false, Optional.of(HIDDEN)); // its bytes are not known here
         }
-        String replaced = sql.substring(0, prepared.begin())
-                + ExactAlter.literal(inner.sql(), backslashEscapes)
-                + sql.substring(prepared.end());
-        return new Rewriting(replaced, inner.takesLocks(), inner.refusal());
+        String first = changed
+                ? sql.substring(0, prepared.begin()) + ExactAlter.literal(inner.sql(), backslashEscapes)
+                : sql.substring(0, prepared.end());
+        Rewriting rest = rewrite(sql.substring(prepared.end()), backslashEscapes, flags, isTemporary);
+        return new Rewriting(
+                first + rest.sql(), inner.takesLocks() || rest.takesLocks(), inner.refusal().or(rest::refusal));
     }
 
     /** Also undoes what the statement sets for itself. */

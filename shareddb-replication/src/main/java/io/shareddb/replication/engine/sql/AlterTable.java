@@ -134,12 +134,26 @@ public record AlterTable(
         if (!tokens.is(from, "ADD") && !tokens.is(from, "MODIFY") && !tokens.is(from, "CHANGE")) {
             return false;
         }
+        if (isSerial(tokens, from)) {
+            return true;
+        }
         for (int i = from; i < to; i++) {
             if (tokens.is(i, "AUTO_INCREMENT") && !tokens.isSymbol(i + 1, '=')) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** The type {@code SERIAL} implies {@code AUTO_INCREMENT}; a column may have that name as well. */
+    private static boolean isSerial(StatementTokens tokens, int from) {
+        int name = from + 1;
+        while (tokens.is(name, "COLUMN") || tokens.is(name, "IF") || tokens.is(name, "NOT") || tokens.is(name, "EXISTS")
+                || tokens.isSymbol(name, '(')) {
+            name++;
+        }
+        return !NO_COLUMN.contains(tokens.get(name).upper())
+                && tokens.is(name + (tokens.is(from, "CHANGE") ? 2 : 1), "SERIAL");
     }
 
     private static Item item(StatementTokens tokens, int from, int to, boolean settings) {

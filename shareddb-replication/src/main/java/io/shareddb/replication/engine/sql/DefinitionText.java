@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine.sql;
 
+import java.util.stream.IntStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -108,54 +109,62 @@ public final class DefinitionText {
     /**
      * The text of {@code PREPARE} or {@code EXECUTE IMMEDIATE}.
      *
-     * @param begin of the string or variable
-     * @param end of the string or variable
-     * @param variable as it stands in the text; empty for a string
-     * @param text of the string; empty for a variable
+     * @param begin of the string or expression
+     * @param end of the string or expression
+     * @param expression as it stands in the text; empty for a string
+     * @param text of the string; empty for an expression
      */
-    public record Prepared(int begin, int end, String variable, String text) {}
+    public record Prepared(int begin, int end, String expression, String text) {}
 
-    /** Empty unless {@code sql} is one such statement. */
+    /** Empty unless {@code sql} begins with such a statement, and its text can be asked for without any effect. */
     public static Optional<Prepared> prepared(String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
-        boolean immediate = tokens.is(0, "EXECUTE") && tokens.is(1, "IMMEDIATE");
-        int at = immediate ? 2 : 3;
-        if (!immediate && !(tokens.is(0, "PREPARE") && tokens.is(2, "FROM"))) {
+        int from = DynamicSql.source(tokens, 0);
+        int to = from < 0 ? from : DynamicSql.endOfSource(tokens, from);
+        if (to == from || !IntStream.range(from, to).allMatch(at -> isPartOfConcatenation(tokens, at))) {
             return Optional.empty();
         }
-        StatementTokens.Token text = tokens.get(at);
-        boolean alone = tokens.isEnd(at + 1) || tokens.is(at + 1, "USING");
-        return switch (alone ? text.kind() : SqlTokens.Kind.END) {
-            case STRING -> Optional.of(new Prepared(text.begin(), text.end(), "", text.text()));
-            case USER_VARIABLE ->
-                Optional.of(new Prepared(text.begin(), text.end(), sql.substring(text.begin(), text.end()), ""));
-            default -> Optional.empty();
+        StatementTokens.Token first = tokens.get(from);
+        return Optional.of(
+                to == from + 1 && first.kind() == SqlTokens.Kind.STRING
+                        ? new Prepared(first.begin(), first.end(), "", first.text())
+                        : new Prepared(first.begin(), tokens.get(to - 1).end(), tokens.text(from, to), ""));
+    }
+
+    private static boolean isPartOfConcatenation(StatementTokens tokens, int at) {
+        return switch (tokens.get(at).kind()) {
+            case STRING, USER_VARIABLE -> true;
+            case SYMBOL -> "(,)".contains(tokens.get(at).text());
+            default -> tokens.is(at, "CONCAT");
         };
     }
 
     /**
      * Whether an {@code ALTER TABLE} that leaves something open stands where it cannot be replaced: in the body of a
-     * routine or event.
+     * routine or event, or in a compound statement.
      */
     public static boolean hidesOpenAlter(String sql, boolean backslashEscapes) {
+        return openAlters(sql, backslashEscapes).anyMatch(place -> of(sql, backslashEscapes, false).stream()
+                .noneMatch(definition -> definition.head() == place));
+    }
+
+    /** Whether there is one anywhere. */
+    static boolean hasOpenAlter(String sql, boolean backslashEscapes) {
+        return openAlters(sql, backslashEscapes).findAny().isPresent();
+    }
+
+    /** Where they begin in the text. */
+    private static IntStream openAlters(String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
-        boolean body = false;
-        int begin = 0;
-        for (int at = 0; at < tokens.size(); at++) {
-            if (at == begin) {
-                body |= definesBody(tokens, at, tokens.endOfStatement(at));
-            }
-            if (body && tokens.is(at, "ALTER") && isOpen(tokens, at)) {
-                return true;
-            }
-            begin = tokens.isSymbol(at, ';') ? at + 1 : begin;
-        }
-        return false;
+        return IntStream.range(0, tokens.size())
+                .filter(at -> tokens.is(at, "ALTER") && isOpen(tokens, at))
+                .map(at -> tokens.get(at).begin());
     }
 
     private static boolean isOpen(StatementTokens tokens, int at) {
+        boolean ignores = tokens.contains(at + 1, at + 3, "IGNORE");
         return AlterTable.parse(tokens, at, false)
-                .filter(alter -> alter.addsNumbers() || alter.leavesOpen(true))
+                .filter(alter -> ignores || alter.addsNumbers() || alter.leavesOpen(true))
                 .filter(alter -> !isTemporary(tokens, at, alter.name()))
                 .isPresent();
     }

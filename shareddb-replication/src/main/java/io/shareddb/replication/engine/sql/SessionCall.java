@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine.sql;
 
+import java.util.TreeSet;
 import io.shareddb.replication.engine.sql.SqlTokens.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +72,12 @@ public record SessionCall(int begin, int end, String function, boolean variesByR
         }
         int end = tokens.get(at).kind() == Kind.SYSTEM_VARIABLE ? endOfVariable(tokens, at) : at + 1;
         return tokens.isSymbol(end, '(') ? tokens.closing(end) + 1 : end;
+    }
+
+    /** A regular expression that finds them in a text without strings and comments. */
+    static String pattern() {
+        return "@|\\b(VALUE\\s+FOR|" + String.join("|", new TreeSet<>(WITHOUT_BRACKETS)) + ")\\b|\\b("
+                + String.join("|", new TreeSet<>(FUNCTIONS.keySet())) + ")\\s*[(]";
     }
 
     private static boolean isBySetting(StatementTokens tokens, int at) {

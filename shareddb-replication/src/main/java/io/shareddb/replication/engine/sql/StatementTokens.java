@@ -54,6 +54,18 @@ final class StatementTokens {
         return index >= tokens.size() || isSymbol(index, ';');
     }
 
+    /** False in the column list of a query, where keywords that are not reserved may be names. */
+    boolean mayBeginStatement(int index) {
+        int depth = 0;
+        for (int i = index - 1; i >= 0 && !isEnd(i); i--) {
+            depth += isSymbol(i, ')') ? 1 : isSymbol(i, '(') ? -1 : 0;
+            if (depth < 0 || (depth == 0 && is(i, "SELECT"))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     boolean contains(int from, int to, String keyword) {
         for (int i = from; i < to; i++) {
             if (is(i, keyword)) {
