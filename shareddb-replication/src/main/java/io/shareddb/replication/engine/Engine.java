@@ -81,7 +81,10 @@ public interface Engine {
      */
     default void shareVariables() {}
 
-    /** The same for an engine that leads, at once: returns when a majority has what was set. */
+    /**
+     * The same for an engine that leads, at once: returns when a majority has what was set. Which events are disabled
+     * is kept along with it.
+     */
     default void recordVariables() {}
 
     /**

@@ -82,7 +82,6 @@ final class ReadRules {
             "KEYS",
             "CREATE",
             "TRIGGERS",
-            "EVENTS",
             "FUNCTION",
             "PROCEDURE",
             "GRANTS");
@@ -128,7 +127,7 @@ final class ReadRules {
         if (callsUnknown(tokens)) {
             return Statement.of(Kind.OTHER, Target.LEADER).leaving(leaves).leaving(SessionPin.Reason.ROUTINE);
         }
-        boolean atLeader = !leaves.isEmpty() || showsNextIds(tokens);
+        boolean atLeader = !leaves.isEmpty() || showsNextIds(tokens) || showsEvents(tokens);
         Statement read =
                 Statement.of(Kind.READ, atLeader ? Target.LEADER : target).leaving(leaves);
         return SessionMarks.released(tokens).map(read::clearing).orElse(read);
@@ -161,6 +160,18 @@ final class ReadRules {
             tables |= previous.isSymbol(".") && tokens.get(i).text().equalsIgnoreCase("TABLES");
         }
         return all && tables;
+    }
+
+    /** To followers' engines all events are disabled. */
+    private static boolean showsEvents(List<Token> tokens) {
+        for (int i = 2; i < tokens.size(); i++) {
+            if (tokens.get(i - 1).isSymbol(".")
+                    && tokens.get(i).text().equalsIgnoreCase("EVENTS")
+                    && tokens.get(i - 2).text().equalsIgnoreCase("INFORMATION_SCHEMA")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A table of {@code INFORMATION_SCHEMA} that shows what the session did before. */
@@ -237,8 +248,8 @@ final class ReadRules {
         }
         if (what.equals("CREATE")
                 && at + 1 < tokens.size()
-                && tokens.get(at + 1).isWord("TABLE")) {
-            return Statement.of(Kind.READ, Target.LEADER); // it shows the next id
+                && (tokens.get(at + 1).isWord("TABLE") || tokens.get(at + 1).isWord("EVENT"))) {
+ return Statement.of(Kind.READ, Target.LEADER); // it shows the next id, or whether the event is enabled
         }
         boolean count = what.equals("COUNT"); // SHOW COUNT(*) WARNINGS
         if (SHOW_LAST.contains(what) || count) {

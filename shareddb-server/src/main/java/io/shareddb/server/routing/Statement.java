@@ -1,5 +1,6 @@
 package io.shareddb.server.routing;
 
+import java.util.stream.Stream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -46,6 +47,9 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
 
     /** In {@link #detail}: it sets global variables. */
     static final String GLOBALS = "GLOBAL";
+
+    /** In {@link #detail}: it creates, alters or drops an event. */
+    static final String EVENTS = "EVENT DEFINITION";
 
     /** In {@link #detail}: it has settings of its own, which end with it. */
     private static final String OWN_SETTINGS = "STATEMENT";
@@ -120,12 +124,17 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
 
     /** It sets variables to what only the engine knows. */
     public boolean computes() {
-        return kind == Kind.OTHER && !detail.isEmpty() && !hasOwnSettings();
+        return kind == Kind.OTHER && !settings().isEmpty() && !hasOwnSettings();
     }
 
     /** It sets global variables, perhaps among others. */
     public boolean setsGlobals() {
         return !detail.isEmpty() && settings().contains(GLOBALS.toLowerCase(Locale.ROOT));
+    }
+
+    /** It may enable or disable an event. */
+    public boolean changesEvents() {
+        return detail.contains(EVENTS);
     }
 
     /** It changes rows, and may fire triggers. */
@@ -147,7 +156,7 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
     public List<String> settings() {
         return detail.isEmpty()
                 ? List.of()
-                : List.of(detail.toLowerCase(Locale.ROOT).split(",", -1));
+                : Stream.of(detail.split(",", -1)).filter(name -> !name.equals(EVENTS)).map(name -> name.toLowerCase(Locale.ROOT)).toList();
     }
 
     /**

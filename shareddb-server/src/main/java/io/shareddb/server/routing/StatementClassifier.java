@@ -30,6 +30,16 @@ public final class StatementClassifier {
     public static Statement classify(CharSequence sql, boolean backslashEscapes) {
         Tokenizer.Tokens tokens = Tokenizer.tokenize(sql, backslashEscapes);
         List<List<Token>> statements = split(tokens.list());
+        Statement statement = classify(tokens, statements);
+        for (List<Token> one : statements) {
+            if (changesEvent(one)) {
+                return statement.about(statement.detail().isEmpty() ? Statement.EVENTS : statement.detail() + "," + Statement.EVENTS);
+            }
+        }
+        return statement;
+    }
+
+    private static Statement classify(Tokenizer.Tokens tokens, List<List<Token>> statements) {
         if (statements.isEmpty()) {
             return Statement.of(Kind.READ, Target.NO_TABLES); // the engine says what it thinks of nothing
         }
@@ -132,16 +142,23 @@ public final class StatementClassifier {
 
     /** Its body may have semicolons of its own, and is not executed now. */
     static boolean definesRoutine(List<Token> statement) {
-        if (!statement.get(0).isWord("CREATE")) {
-            return false;
-        }
+        return statement.get(0).isWord("CREATE") && BODIES.contains(objectKind(statement));
+    }
+
+    private static boolean changesEvent(List<Token> statement) {
+        Token verb = statement.get(0);
+        return (verb.isWord("CREATE") || verb.isWord("ALTER") || verb.isWord("DROP")) && objectKind(statement).equals("EVENT");
+    }
+
+    /** The keyword for what is created, altered or dropped; empty if there is none. */
+    private static String objectKind(List<Token> statement) {
         int at = 1;
         while (at < statement.size() && isBeforeKind(statement.get(at))) {
             at += statement.get(at).isWord("DEFINER") ? 3 : 1; // with = and the user
         }
         return at < statement.size()
                 && statement.get(at).kind() == Token.Kind.WORD
-                && BODIES.contains(statement.get(at).text());
+                ? statement.get(at).text() : "";
     }
 
     /** What may stand between {@code CREATE} and what is created, the definer's host included. */

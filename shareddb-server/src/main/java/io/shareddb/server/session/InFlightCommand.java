@@ -40,6 +40,7 @@ final class InFlightCommand implements ResponseStream.Sink {
     private boolean stateChanged;
     private boolean explained; // what changed the state
     private boolean commits;
+private boolean records; // the OK at hand waits until the cluster has what was set
     private boolean failed;
     private @Nullable Gtid held;
     private boolean resolving;
@@ -172,12 +173,20 @@ final class InFlightCommand implements ResponseStream.Sink {
             session.state().seen(seq);
             session.context().progress().seen(seq);
         }
-        if (backend.route().local()
-                && request.statement().setsGlobals()
-                && !ok.status().has(StatusFlag.MORE_RESULTS)) {
+        Statement statement = request.statement();
+        records = backend.route().local()
+                && (statement.setsGlobals() || statement.changesEvents())
+                && !ok.status().has(StatusFlag.MORE_RESULTS);
+        boolean passes = passesGate(committed, seq);
+        if (passes && records) {
             recordVariables();
             return false;
         }
+        return passes;
+    }
+
+    /** False if the OK has to wait until the log has {@code committed}. */
+    private boolean passesGate(@Nullable String committed, long seq) {
         if (committed == null || backend.route().link() != ConnectionRole.WRITER) {
             return true;
         }
@@ -298,7 +307,10 @@ final class InFlightCommand implements ResponseStream.Sink {
         if (session.inFlight() != this || resolving) {
             return; // the client has gone, or the connection has
         }
-        if (committed) {
+        if (committed && records) {
+held = null;
+recordVariables();
+} else if (committed) {
             held = null;
             backend.channel().config().setAutoRead(true);
             stream.release();
@@ -334,8 +346,9 @@ final class InFlightCommand implements ResponseStream.Sink {
         if (result != CommitResolution.Result.UNKNOWN) {
             session.context().metrics().resolvedCommits.increment();
         }
-        switch (result) {
-            case COMMITTED -> {
+        boolean halfDone = records && result == CommitResolution.Result.COMMITTED;
+switch (halfDone ? CommitResolution.Result.UNKNOWN : result) {
+ case COMMITTED -> {
                 held = null;
                 stream.release();
                 session.flush();

@@ -172,6 +172,32 @@ class TransferIT {
         }
     }
 
+    @Test
+    void eventsKeepTheirStatesWhenTheLeaderChanges() throws Exception {
+        int next = cluster.follower();
+        try (Connection connection = cluster.connect(next, "");
+                Statement statement = connection.createStatement()) {
+            String schedule = " ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' ";
+            statement.execute("CREATE DATABASE jobs");
+            statement.execute("CREATE EVENT jobs.a" + schedule + "DO DO 1");
+            statement.execute("CREATE EVENT jobs.b" + schedule + "DISABLE DO BEGIN DO 1; END");
+            statement.execute("CREATE EVENT jobs.c" + schedule + "DISABLE DO DO 1");
+            statement.execute("CREATE EVENT jobs.x" + schedule + "DO DO 1");
+            statement.execute("ALTER EVENT jobs.c ENABLE");
+            statement.execute("ALTER EVENT jobs.x DISABLE");
+            statement.execute("ALTER EVENT jobs.x RENAME TO jobs.d");
+        }
+        assertThat(command("switchover", "node" + (next + 1)).exitCode()).isZero();
+        cluster.awaitHealthy(HEALED);
+        for (int node : Cluster.nodes()) {
+            try (Connection connection = cluster.connect(node, "");
+                    Statement statement = connection.createStatement()) {
+                assertThat(Engines.column(statement, "SELECT status FROM information_schema.events ORDER BY event_name"))
+                        .containsExactly("ENABLED", "DISABLED", "ENABLED", "DISABLED");
+            }
+        }
+    }
+
     private static void awaitEverywhere(String values) {
         Poll.until(() -> values + " everywhere: " + everywhere(), HEALED, () -> everywhere()
                 .equals(List.of(values, values, values)));

@@ -27,7 +27,7 @@ public final class GlobalVariables {
     /** The table in {@code mysql}. */
     public static final String NAME = "shareddb_variables";
 
-    private static final String TABLE = "mysql." + NAME;
+    static final String TABLE = "mysql." + NAME;
     /** In names: the value that MySQL keeps for its next start; {@code SET PERSIST} sets both. */
     private static final String PERSISTED = "PERSIST ";
 

@@ -33,6 +33,7 @@ public abstract class SqlEngine implements Engine {
     private final SessionDialect sessions;
     private final LoadDialect load;
     private final GlobalVariables variables;
+private final EventStates events = new EventStates();
     private int looksAtVariables;
 
     /**
@@ -193,7 +194,7 @@ public abstract class SqlEngine implements Engine {
             allowWrites(session);
             session.execute("SET SESSION sql_log_bin=0");
             try {
-                enableEvents(session);
+                EventStates.restore(session);
                 session.execute("SET GLOBAL event_scheduler=ON");
             } finally {
                 session.execute("SET SESSION sql_log_bin=1");
@@ -203,26 +204,6 @@ public abstract class SqlEngine implements Engine {
 
     /** The engine is not read-only from now on. */
     protected abstract void allowWrites(AdminSession session);
-
-    /**
-     * Appliers create events as disabled on replicas. Not logged: whether an event runs is each engine's own affair,
-     * and a follower runs none, whatever its state says, because its scheduler is off. The definer is named because
-     * {@code ALTER EVENT} makes whoever runs it the definer.
-     */
-    private static void enableEvents(AdminSession session) {
-        for (Map<String, @Nullable String> event :
-                session.rows("SELECT event_schema AS es, event_name AS en, definer AS d FROM information_schema.events"
-                        + " WHERE status IN ('REPLICA_SIDE_DISABLED','SLAVESIDE_DISABLED')")) {
-            String name =
-                    Quoting.name(AdminSession.text(event, "es")) + "." + Quoting.name(AdminSession.text(event, "en"));
-            try {
-                session.executeRaw("ALTER DEFINER=" + Quoting.account(AdminSession.text(event, "d")) + " EVENT " + name
-                        + " ENABLE");
-            } catch (SQLException e) { // an event alone must not keep the cluster from writing
-                log.warn("cannot enable event {}: error {} {}", name, e.getErrorCode(), e.getMessage());
-            }
-        }
-    }
 
     /** Those that clients have set, here or elsewhere. */
     protected final GlobalVariables variables() {
@@ -237,6 +218,7 @@ public abstract class SqlEngine implements Engine {
         try (AdminSession session = leadersSession()) {
             if (variables.leads()) {
                 variables.record(session);
+events.record(session);
             } else {
                 variables.adopt(session);
             }
@@ -249,6 +231,7 @@ public abstract class SqlEngine implements Engine {
     public final void recordVariables() {
         try (AdminSession session = leadersSession()) {
             variables.record(session);
+events.record(session);
         }
     }
 

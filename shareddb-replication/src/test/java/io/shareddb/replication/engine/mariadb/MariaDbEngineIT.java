@@ -89,7 +89,7 @@ class MariaDbEngineIT {
             b.stopFollowing();
             b.prepareToLead(6);
             b.openForWrites();
-            // A known limit: appliers forget whether an event was disabled by its owner.
+            // Appliers forget whether an event was disabled, and nobody has had the first engine record it.
             assertThat(second.query("SELECT event_name, status, definer FROM information_schema.events ORDER BY 1"))
                     .containsExactly(List.of("e", "ENABLED", "nobody@%"), List.of("off", "ENABLED", "root@%"));
             follow(a, first, second, MariaDbPosition.parse("0-105-5"));

@@ -1,0 +1,82 @@
+package io.shareddb.replication.engine.sql;
+
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps disabled events disabled across changes of leader. Appliers mark every event as disabled on replicas, whatever
+ * its owner said. So the leader writes down which events do not run, and the next leader enables the others.
+ * Thread-safe.
+ *
+ * <p>The rows are in the table of {@link GlobalVariables}, which is replicated and copied. Their change number is 0, so
+ * no engine takes them for variables.
+ */
+final class EventStates {
+    private static final Logger log = LoggerFactory.getLogger(EventStates.class);
+
+    private static final String PREFIX = "EVENT ";
+    private static final String DISABLED = "DISABLED";
+    private static final String NOT_RUNNING = "SELECT event_schema AS es, event_name AS en, definer AS d, status AS s,"
+            + " CONCAT('" + PREFIX + "', SHA2(CONCAT(HEX(event_schema), '.', HEX(event_name)), 256)) AS k"
+            + " FROM information_schema.events WHERE status <> 'ENABLED'";
+
+    /** Writes down what has changed, and returns when a majority has it. Does nothing unless events run here. */
+    synchronized void record(AdminSession session) {
+        if (!session.value("SELECT @@GLOBAL.event_scheduler").equals("ON")) {
+            return; // the states are those that the applier left
+        }
+        Map<String, String> stale = recorded(session);
+        states(session.rows(NOT_RUNNING)).forEach((key, status) -> {
+            if (!status.equals(stale.remove(key))) {
+                session.execute("REPLACE INTO " + GlobalVariables.TABLE + " (name, value, changed) VALUES ("
+                        + Quoting.string(key) + ", " + Quoting.string(status) + ", 0)");
+            }
+        });
+        for (String key : stale.keySet()) {
+            session.execute("DELETE FROM " + GlobalVariables.TABLE + " WHERE name = " + Quoting.string(key));
+        }
+    }
+
+    /**
+     * Gives events the states that they had on the last leader.
+     *
+     * @param session writes nothing to the binlog
+     */
+    static void restore(AdminSession session) {
+        List<Map<String, @Nullable String>> events = session.rows(NOT_RUNNING + " AND status <> '" + DISABLED + "'");
+        Map<String, String> recorded = events.isEmpty() ? Map.of() : recorded(session);
+        for (Map<String, @Nullable String> event : events) {
+            String status = recorded.get(AdminSession.text(event, "k"));
+            if (status == null) {
+                alter(session, event, "ENABLE");
+            } else if (status.equals(DISABLED)) {
+                alter(session, event, "DISABLE");
+            }
+        }
+    }
+
+    /** The definer is named because {@code ALTER EVENT} makes whoever runs it the definer. */
+    private static void alter(AdminSession session, Map<String, @Nullable String> event, String change) {
+        String name = Quoting.name(AdminSession.text(event, "es")) + "." + Quoting.name(AdminSession.text(event, "en"));
+        try {
+            session.executeRaw("ALTER DEFINER=" + Quoting.account(AdminSession.text(event, "d")) + " EVENT " + name + " " + change);
+        } catch (SQLException e) { // an event alone must not keep the cluster from writing
+            log.warn("cannot {} event {}: error {} {}", change, name, e.getErrorCode(), e.getMessage());
+        }
+    }
+
+    private static Map<String, String> recorded(AdminSession session) {
+        return states(session.rows("SELECT name AS k, value AS s FROM " + GlobalVariables.TABLE + " WHERE name LIKE '" + PREFIX + "%'"));
+    }
+
+    private static Map<String, String> states(List<Map<String, @Nullable String>> rows) {
+        Map<String, String> states = new HashMap<>();
+        rows.forEach(row -> states.put(AdminSession.text(row, "k"), AdminSession.text(row, "s")));
+        return states;
+    }
+}
