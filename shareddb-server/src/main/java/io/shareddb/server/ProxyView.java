@@ -71,6 +71,14 @@ final class ProxyView implements ClusterAccess, CommitGate {
     }
 
     @Override
+    public CompletionStage<Void> adoptVariables(Duration limit) {
+        ClusterMember joined = member;
+        return joined == null
+                ? CompletableFuture.completedFuture(null)
+                : joined.role().adoptVariables(joined.archive().committed().position(), limit);
+    }
+
+    @Override
     public Optional<Duration> refusesReads() {
         ClusterMember joined = member;
         return joined == null ? Optional.empty() : joined.withoutLeader().refusesReads();

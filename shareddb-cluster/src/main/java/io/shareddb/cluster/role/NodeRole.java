@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.role.AppliedSeq.Progress;
 import io.shareddb.replication.archive.LeadershipListener;
@@ -394,6 +395,15 @@ public final class NodeRole implements Role {
             }
         });
         return recorded;
+    }
+
+    @Override
+    public CompletionStage<Void> adoptVariables(EnginePosition position, Duration limit) {
+        return CompletableFuture.completedFuture(position).thenComposeAsync(
+                wanted -> runner.ready() && !rebuild.due()
+                        ? variables.adopt(runner.engine(), wanted, limit)
+                        : CompletableFuture.completedFuture(null),
+                thread::execute);
     }
 
     private void publish() {

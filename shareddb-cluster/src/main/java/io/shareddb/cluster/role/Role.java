@@ -1,5 +1,7 @@
 package io.shareddb.cluster.role;
 
+import java.time.Duration;
+import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.replication.archive.LeadershipListener;
 import io.shareddb.replication.log.NodeId;
@@ -38,6 +40,16 @@ public interface Role extends AutoCloseable {
      * @return completes when a majority has them; at once on a node without an engine
      */
     default CompletionStage<Void> recordVariables() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Makes this node's engine, which follows, take the cluster's global variables as soon as it has applied
+     * {@code position}, or after {@code limit}.
+     *
+     * @return completes when it has them; at once where no engine serves
+     */
+    default CompletionStage<Void> adoptVariables(EnginePosition position, Duration limit) {
         return CompletableFuture.completedFuture(null);
     }
 

@@ -1,5 +1,7 @@
 package io.shareddb.cluster.role;
 
+import java.time.Duration;
+import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.engine.Engine;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,19 +43,31 @@ final class VariableSharing {
 
     /** The engine leads, and a client has just set some. Completes when a majority has them. */
     CompletionStage<Void> record(Engine engine) {
-        CompletableFuture<Void> recorded = new CompletableFuture<>();
+        return work(engine::recordVariables);
+    }
+
+    /** The engine follows, and the leader has just recorded some. Completes when the engine has them. */
+    CompletionStage<Void> adopt(Engine engine, EnginePosition position, Duration limit) {
+        return work(() -> {
+            engine.awaitApplied(position, limit);
+            engine.shareVariables();
+        });
+    }
+
+    private CompletionStage<Void> work(Runnable job) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
         thread.work(
                 () -> {
-                    engine.recordVariables();
-                    return engine;
+                    job.run();
+return job;
                 },
                 (done, failure) -> {
                     if (failure == null) {
-                        recorded.complete(null);
+                        result.complete(null);
                     } else {
-                        recorded.completeExceptionally(failure);
+                        result.completeExceptionally(failure);
                     }
                 });
-        return recorded;
+        return result;
     }
 }

@@ -57,6 +57,15 @@ public interface ClusterAccess {
     }
 
     /**
+     * Makes this node's engine, which follows, take the global variables of all that is committed.
+     *
+     * @param limit how long the engine may need to apply that
+     */
+    default CompletionStage<Void> adoptVariables(Duration limit) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
      * For how long no leader has been known, once that makes this node refuse reads that did not ask for stale data;
      * else empty.
      */

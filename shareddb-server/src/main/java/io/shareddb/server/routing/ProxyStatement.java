@@ -13,6 +13,12 @@ public sealed interface ProxyStatement {
     record Barrier() implements ProxyStatement {}
 
     /**
+     * {@code SHOW SHAREDDB VARIABLES seq}, from other nodes alone: answered when this node's engine has the global
+     * variables that were set up to that transaction.
+     */
+    record AdoptVariables(long seq) implements ProxyStatement {}
+
+    /**
      * {@code SHOW SHAREDDB SESSIONS}, from other nodes alone: what this node has to say for {@code SHOW PROCESSLIST}.
      */
     record Sessions() implements ProxyStatement {}
@@ -87,6 +93,10 @@ public sealed interface ProxyStatement {
         if (tokens.get(tokens.size() - 1).isWord("PROCESSLIST")) {
             boolean full = tokens.size() == 3 && tokens.get(1).isWord("FULL");
             return full || tokens.size() == 2 ? Optional.of(new ShowProcessList(full)) : Optional.empty();
+        }
+        if (tokens.size() == 4 && tokens.get(1).isWord("SHAREDDB") && tokens.get(2).isWord("VARIABLES")) {
+            String seq = tokens.get(3).text();
+            return seq.matches("\\d{1,18}") ? Optional.of(new AdoptVariables(Long.parseLong(seq))) : Optional.empty();
         }
         if (tokens.size() != 3 || !tokens.get(1).isWord("SHAREDDB")) {
             return Optional.empty();

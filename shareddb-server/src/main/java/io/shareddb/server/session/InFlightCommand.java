@@ -1,5 +1,7 @@
 package io.shareddb.server.session;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.StatusFlag;
@@ -204,7 +206,7 @@ private boolean records; // the OK at hand waits until the cluster has what was 
     /** What was set is told to be set when it is so for the cluster, and not before. */
     private void recordVariables() {
         backend.channel().config().setAutoRead(false);
-        session.context().cluster().recordVariables().whenComplete((done, failure) -> backend.channel()
+        session.context().cluster().recordVariables().thenComposeAsync(recorded -> spreadVariables(), backend.channel().eventLoop()).whenComplete((done, failure) -> backend.channel()
                 .eventLoop()
                 .execute(() -> {
                     if (session.inFlight() != this) {
@@ -221,6 +223,15 @@ private boolean records; // the OK at hand waits until the cluster has what was 
                         session.losses().end(this, ConnectionLossHandler.Outcome.UNKNOWN);
                     }
                 }));
+    }
+
+    /** The client's next session may begin on any node. One that lags takes the values later, by itself. */
+    private CompletionStage<Void> spreadVariables() {
+        if (!request.statement().setsGlobals()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long seq = session.context().cluster().history().committedSeq();
+        return OtherNodes.ask(session, "SHOW SHAREDDB VARIABLES " + seq, ProxyStatements.PEER_WAIT).thenRun(() -> {});
     }
 
     private void noteInsertId(OkPacket ok) {

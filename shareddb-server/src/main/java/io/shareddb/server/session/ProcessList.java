@@ -1,5 +1,6 @@
 package io.shareddb.server.session;
 
+import java.time.Duration;
 import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
@@ -50,26 +51,12 @@ final class ProcessList {
 
     /** Those of the whole cluster, by id. Nodes that do not answer in time are left out. */
     CompletionStage<List<ProcessEntry>> all() {
-        ProxyContext context = session.context();
-        List<CompletableFuture<List<ProcessEntry>>> parts = new ArrayList<>();
-        parts.add(here().toCompletableFuture());
-        Optional<SessionLogin> login = session.login();
-        for (InetSocketAddress node :
-                login.isPresent() ? context.cluster().otherEndpoints() : List.<InetSocketAddress>of()) {
-            parts.add(SideConnection.toPeer(context, node, login.get(), true)
-                    .query(session.channel().eventLoop(), QUESTION)
-                    .thenApply(rows -> rows.stream()
-                            .filter(row -> row.values().size() == ProcessEntry.COLUMNS)
-                            .map(ProcessEntry::of)
-                            .toList())
-                    .toCompletableFuture()
-                    .completeOnTimeout(List.of(), SECONDS, TimeUnit.SECONDS)
-                    .exceptionally(unreachable -> List.of()));
-        }
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenApplyAsync(
-                        done -> merge(parts.stream().flatMap(part -> part.join().stream())),
-                        session.channel().eventLoop());
+        return here().thenCombineAsync(
+                OtherNodes.ask(session, QUESTION, Duration.ofSeconds(SECONDS)),
+                (own, rows) -> merge(Stream.concat(own.stream(), rows.stream()
+                        .filter(row -> row.values().size() == ProcessEntry.COLUMNS)
+                        .map(ProcessEntry::of))),
+                session.channel().eventLoop());
     }
 
     /** What a session's statement waits for is known where it is executed. */

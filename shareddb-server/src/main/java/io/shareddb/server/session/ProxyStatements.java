@@ -1,5 +1,8 @@
 package io.shareddb.server.session;
 
+import java.util.concurrent.TimeUnit;
+import io.shareddb.server.cluster.ClusterAccess;
+import java.time.Duration;
 import io.netty.channel.EventLoop;
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.protocol.packet.ColumnDefinition;
@@ -25,6 +28,9 @@ import java.util.Optional;
 
 /** Executes what is about the proxy itself. Event loop only. */
 final class ProxyStatements {
+/** How long a statement waits for what other nodes add to it. */
+static final Duration PEER_WAIT = Duration.ofSeconds(3);
+
     private static final String CONSISTENCY = "shareddb_consistency";
     private static final String SEQ = "shareddb_seq";
     private static final String MIN_SEQ = "shareddb_min_seq";
@@ -50,7 +56,10 @@ final class ProxyStatements {
         if (statement instanceof ProxyStatement.Barrier) {
             return session.isPeer() && barrier();
         }
-        if (statement instanceof ProxyStatement.Sessions) {
+        if (statement instanceof ProxyStatement.AdoptVariables adopt) {
+return session.isPeer() && adoptVariables(adopt.seq());
+}
+if (statement instanceof ProxyStatement.Sessions) {
             return session.isPeer() && sessions();
         }
         if (statement instanceof ProxyStatement.ShowProcessList asked) {
@@ -166,6 +175,17 @@ final class ProxyStatements {
                         session.reply(ProxyErrors.notLeading());
                     }
                 }));
+        return true;
+    }
+
+    private boolean adoptVariables(long seq) {
+        ClusterAccess cluster = session.context().cluster();
+        var unused = cluster.history()
+                .whenSeq(seq)
+                .thenCompose(reached -> cluster.adoptVariables(PEER_WAIT))
+                .toCompletableFuture()
+                .orTimeout(PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .whenCompleteAsync((done, failure) -> reply(TextResult.of("seq", Long.toString(seq))), session.channel().eventLoop());
         return true;
     }
 

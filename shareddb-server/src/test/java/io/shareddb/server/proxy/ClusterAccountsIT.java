@@ -158,6 +158,19 @@ class ClusterAccountsIT {
         execute(cluster.leaderPort(), ROOT, "DROP USER clerk@'%'");
     }
 
+    @Test
+    void aGlobalVariableCountsForTheNextLoginOnEveryNode() throws Exception {
+        for (int at : cluster.ports()) {
+            execute(at, ROOT, "SET GLOBAL group_concat_max_len = " + at);
+            for (int port : cluster.ports()) {
+                try (Connection connection = TestProxy.connect(port, ROOT, "")) {
+                    assertThat(ProxyEngine.value(connection, "SELECT @@group_concat_max_len")).isEqualTo(Integer.toString(at));
+                }
+            }
+        }
+        execute(cluster.leaderPort(), ROOT, "SET GLOBAL group_concat_max_len = DEFAULT");
+    }
+
     /** In the form that {@code mariadb-dump --all-databases} and {@code mysqldump --all-databases} give it. */
     @Test
     void aDumpOfAnotherServerBringsItsAccountsAndLeavesTheClustersOwn() throws Exception {
