@@ -152,18 +152,18 @@ final class EngineChoice {
     }
 
     /**
-     * Nobody speaks TLS with the engine, but clients ask it whether they could ({@code @@have_ssl}). It gets the node's
-     * own certificate, since one that it cannot read would keep it from starting.
+     * For accounts with {@code REQUIRE SSL}, and for clients that ask for {@code @@have_ssl}. The engine gets the
+     * node's own certificate, since one that it cannot read would keep it from starting.
      */
     private List<String> tls(EngineBinaries binaries) throws IOException {
-        boolean says = binaries.kind().product().equals(MARIADB);
-        if (!says || config.access().tls().mode() == TlsConfig.Mode.OFF) {
+        if ( config.access().tls().mode() == TlsConfig.Mode.OFF) {
             return List.of();
         }
         CertificateFiles own = new CertificateFiles(layout.clientCertificate(), layout.clientKey());
         List<String> hosts = ClientCertificate.hosts(config.ports().advertiseHost());
         ClientCertificate.makeUnlessThere(own, config.nodeName(), hosts);
-        return List.of("--ssl", "--ssl-cert=" + own.certificate(), "--ssl-key=" + own.key());
+        String on = binaries.kind().product().equals(MARIADB) ? "--ssl" : "--tls-version=TLSv1.2,TLSv1.3";
+return List.of(on, "--ssl-cert=" + own.certificate(), "--ssl-key=" + own.key());
     }
 
     private static EngineBinaries binaries(EngineConfig config) {

@@ -25,8 +25,9 @@ public record SessionLogin(Capabilities capabilities, Map<String, String> attrib
      *
      * @param secret proves it to engines
      * @param address where the client is
+     * @param encrypted the client uses TLS
      */
-    public record Holder(Accounts.Account account, LoginSecret secret, InetAddress address) {}
+    public record Holder(Accounts.Account account, LoginSecret secret, InetAddress address, boolean encrypted) {}
 
     /** The same, with the engine's character set and collation. */
     public SessionLogin withEnginesCollation() {
@@ -36,7 +37,7 @@ public record SessionLogin(Capabilities capabilities, Map<String, String> attrib
     /** The same as somebody else: each engine has another password for {@link ApiLogin#CLUSTER}. */
     public SessionLogin as(String user, LoginSecret secret) {
         Accounts.Account account = new Accounts.Account(user, Optional.empty(), false);
-        return new SessionLogin(capabilities, attributes, collation, new Holder(account, secret, holder.address()));
+        return new SessionLogin(capabilities, attributes, collation, new Holder(account, secret, holder.address(), holder.encrypted()));
     }
 
     /** At this node's engine. {@code database} is empty for none. */

@@ -53,6 +53,7 @@ public final class BackendPool implements Backend.Owner {
      * What two connections must have in common to stand for each other once they are reset.
      *
      * @param route the epoch of a local one for reads says nothing
+     * @param encrypted the client uses TLS, which its account may require
      * @param client where the client is; null where the engine is not told
      * @param database the default one; empty for none
      */
@@ -64,6 +65,7 @@ public final class BackendPool implements Backend.Owner {
             int collation,
             Accounts.Account account,
             Object secret,
+boolean encrypted,
             @Nullable InetAddress client,
             String database) {}
 
@@ -95,6 +97,7 @@ public final class BackendPool implements Backend.Owner {
                 login.collation(),
                 holder.account(),
                 holder.secret(),
+holder.encrypted(),
                 route.local() && holder.account().identity().isEmpty() ? null : holder.address(),
                 database);
     }

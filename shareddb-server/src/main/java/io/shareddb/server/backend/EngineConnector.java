@@ -1,5 +1,7 @@
 package io.shareddb.server.backend;
 
+import io.netty.handler.ssl.SslContext;
+import org.jspecify.annotations.Nullable;
 import io.netty.channel.EventLoop;
 import io.shareddb.protocol.auth.LoginSecret;
 import io.shareddb.protocol.packet.SqlException;
@@ -28,6 +30,7 @@ public final class EngineConnector {
     private static final long ROUNDABOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final Map<Accounts.Account, Long> roundabout = new ConcurrentHashMap<>();
+private final Map<Accounts.Account, Long> requiresTls = new ConcurrentHashMap<>();
 
     /**
      * Connects and logs in on {@code loop}, where the result completes too.
@@ -44,14 +47,40 @@ public final class EngineConnector {
             Backend.Route route,
             Backend.Owner owner) {
         List<EngineRoute> ways = EngineRoute.of(login.holder(), engine);
-        Long since = roundabout.get(login.holder().account());
-        boolean straight = since == null || System.nanoTime() - since > ROUNDABOUT_NANOS;
-        List<EngineRoute> tried = straight ? ways : ways.subList(ways.size() - 1, ways.size());
-        return connect(new Attempt(loop, atEngine(login, engine), database, route), tried)
+        List<EngineRoute> last = ways.subList(ways.size() - 1, ways.size());
+        Accounts.Account account = login.holder().account();
+        boolean encrypted = login.holder().encrypted();
+        Attempt plain = new Attempt(loop, atEngine(login, engine), database, route, null);
+        CompletionStage<Backend> connection = encrypted && isRecent(requiresTls.get(account))
+                ? connect(plain.withTls(), last)
+                : connect(plain, isRecent(roundabout.get(account)) ? last : ways)
+                        .exceptionallyCompose(failure -> encrypted && isDenied(cause(failure))
+                                ? retryWithTls(plain, last, cause(failure))
+                                : CompletableFuture.failedFuture(cause(failure)));
+        return connection.thenApply(backend -> {
+            backend.owner(owner);
+            return backend;
+        });
+    }
+
+    private static boolean isRecent(@Nullable Long sinceNanos) {
+        return sinceNanos != null && System.nanoTime() - sinceNanos <= ROUNDABOUT_NANOS;
+    }
+
+    /**
+     * The account may have {@code REQUIRE SSL}. Only clients that use TLS themselves get this attempt, so the engine
+     * judges as if they were connected to it.
+     *
+     * @param denial what the client is told if the engine offers no TLS
+     */
+    private CompletionStage<Backend> retryWithTls(Attempt plain, List<EngineRoute> ways, Throwable denial) {
+        return connect(plain.withTls(), ways)
                 .thenApply(backend -> {
-                    backend.owner(owner);
+                    requiresTls.put(plain.login().holder().account(), System.nanoTime());
                     return backend;
-                });
+                })
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        cause(failure) instanceof SqlException refused ? refused : denial));
     }
 
     /** The cluster itself has an account of its own at each engine. */
@@ -63,7 +92,11 @@ public final class EngineConnector {
                 : login;
     }
 
-    private record Attempt(EventLoop loop, SessionLogin login, String database, Backend.Route route) {}
+    private record Attempt(EventLoop loop, SessionLogin login, String database, Backend.Route route, @Nullable SslContext tls) {
+        Attempt withTls() {
+            return new Attempt(loop, login, database, route, EngineTls.CLIENT);
+        }
+    }
 
     private CompletionStage<Backend> connect(Attempt attempt, List<EngineRoute> ways) {
         EngineRoute way = ways.get(0);
@@ -71,7 +104,7 @@ public final class EngineConnector {
                         attempt.loop(),
                         way.address(),
                         way.header(),
-                        attempt.login().atEngine(attempt.database()),
+                        attempt.login().atEngine(attempt.database()).withTls(attempt.tls()),
                         attempt.route(),
                         Backend.Owner.NOBODY)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(way.explain(cause(failure))))
@@ -95,4 +128,8 @@ public final class EngineConnector {
     private static boolean isFull(Throwable cause) {
         return cause instanceof SqlException refused && ProxyErrors.isTooManyConnections(refused.error());
     }
+
+private static boolean isDenied(Throwable cause) {
+return cause instanceof SqlException refused && ProxyErrors.isAccessDenied(refused.error());
+}
 }

@@ -159,7 +159,7 @@ final class Admission implements Authenticator {
         Optional<SessionLogin.Holder> holder = isPeer(attempt)
                 ? context.peers().holder(attempt.user(), attempt.login().attributes())
                 : shown.flatMap(secret -> Optional.ofNullable(found)
-                        .map(known -> new SessionLogin.Holder(known.account(), secret, address)));
+                        .map(known -> new SessionLogin.Holder(known.account(), secret, address, attempt.encrypted())));
         if (holder.isEmpty() || opened == null) {
             return CompletableFuture.failedFuture(new SqlException(Authenticator.accessDenied(attempt)));
         }

@@ -112,9 +112,8 @@ final class ChangeUser {
         boolean own =
                 credential.methods().contains(method) || credential.fallbacks().contains(method);
         String asked = own ? method : credential.methods().get(0);
-        boolean encrypted = session.channel().pipeline().get(SslHandler.class) != null;
         exchange = ServerExchange.of(
-                asked, credential, nonce, encrypted, session.context().authWorker());
+                asked, credential, nonce, isEncrypted(), session.context().authWorker());
         Bytes answer = offered;
         offered = Bytes.EMPTY;
         if (!answer.isEmpty() && asked.equals(method)) {
@@ -135,7 +134,11 @@ final class ChangeUser {
         session.commands().expectAnswer(number);
     }
 
-    private InetAddress address() {
+    private boolean isEncrypted() {
+return session.channel().pipeline().get(SslHandler.class) != null;
+}
+
+private InetAddress address() {
         if (session.channel().remoteAddress() instanceof InetSocketAddress remote) {
             return remote.getAddress();
         }
@@ -178,7 +181,7 @@ final class ChangeUser {
         account.shown().accept(secret);
         session.context().failedLogins().succeeded(address(), user);
         int okNumber = number;
-        session.begin(new SessionLogin.Holder(account.account(), secret, address()), database, collation)
+        session.begin(new SessionLogin.Holder(account.account(), secret, address(), isEncrypted()), database, collation)
                 .whenComplete((ok, failure) -> {
                     if (failure == null) {
                         session.write(ok.forCapabilities(session.capabilities()), okNumber);

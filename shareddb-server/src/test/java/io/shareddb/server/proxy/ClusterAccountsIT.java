@@ -171,6 +171,26 @@ class ClusterAccountsIT {
         execute(cluster.leaderPort(), ROOT, "SET GLOBAL group_concat_max_len = DEFAULT");
     }
 
+    @Test
+    void anAccountThatRequiresTlsLogsInWithItAndNotWithout() throws Exception {
+        Credentials careful = new Credentials("careful", "careful");
+        execute(cluster.leaderPort(), ROOT, "CREATE TABLE secured (port INT PRIMARY KEY)",
+                "CREATE USER careful@'%' IDENTIFIED BY 'careful'", "GRANT ALL ON test.* TO careful@'%'");
+        awaitLogin(careful, true);
+        execute(cluster.leaderPort(), ROOT, "ALTER USER careful@'%' REQUIRE SSL");
+        awaitLogin(careful, false);
+        for (int port : cluster.ports()) {
+            try (Connection connection = TestProxy.connect(port, careful, "&sslMode=REQUIRED");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("INSERT INTO secured VALUES (" + port + ")");
+                assertThat(ProxyEngine.value(connection, "SELECT CURRENT_USER() FROM secured WHERE port = " + port)).isEqualTo("careful@%");
+                assertThat(ProxyEngine.value(connection, "SELECT REPEAT('x', 1000000)")).hasSize(1_000_000);
+            }
+            assertThat(logsIn(port, careful)).as("with the connections that were given back").isFalse();
+        }
+        execute(cluster.leaderPort(), ROOT, "DROP USER careful@'%'");
+    }
+
     /** In the form that {@code mariadb-dump --all-databases} and {@code mysqldump --all-databases} give it. */
     @Test
     void aDumpOfAnotherServerBringsItsAccountsAndLeavesTheClustersOwn() throws Exception {
