@@ -38,6 +38,9 @@ public sealed interface ProxyStatement {
      */
     record TlsStatus(boolean cipher) implements ProxyStatement {}
 
+    /** {@code SHOW STATUS} for {@code Threads_connected} alone: no engine knows idle sessions, or those elsewhere. */
+    record ThreadsConnected() implements ProxyStatement {}
+
     /**
      * {@code SELECT @@shareddb_…}.
      *
@@ -59,6 +62,9 @@ public sealed interface ProxyStatement {
     /** What the names of the status of TLS begin with. */
     String TLS_PREFIX = "ssl";
 
+/** How {@code Threads_connected} ends, from the letter that the others begin with. */
+String CONNECTED = "s_connected";
+
     /** Reads {@code sql}; empty if it is an engine's business. */
     static Optional<ProxyStatement> parse(CharSequence sql) {
         List<Token> tokens = Tokenizer.tokenize(sql).list();
@@ -79,16 +85,12 @@ public sealed interface ProxyStatement {
     }
 
     private static Optional<ProxyStatement> show(List<Token> tokens) {
-        int at = tokens.get(1).isWord("SESSION") || tokens.get(1).isWord("LOCAL") ? 2 : 1;
-        if (tokens.size() == at + 3
-                && tokens.get(at).isWord("STATUS")
-                && tokens.get(at + 1).isWord("LIKE")
-                && tokens.get(at + 2).kind() == Token.Kind.STRING) {
-            return switch (tokens.get(at + 2).text().replace("\\", "").toLowerCase(Locale.ROOT)) {
-                case "ssl_cipher" -> Optional.of(new TlsStatus(true));
-                case "ssl_version" -> Optional.of(new TlsStatus(false));
-                default -> Optional.empty();
-            };
+        String status = statusVariable(tokens);
+        if (status.equals("threads_connected")) {
+            return Optional.of(new ThreadsConnected());
+        }
+        if ((status.equals("ssl_cipher") || status.equals("ssl_version")) && !tokens.get(1).isWord("GLOBAL")) {
+            return Optional.of(new TlsStatus(status.equals("ssl_cipher")));
         }
         if (tokens.get(tokens.size() - 1).isWord("PROCESSLIST")) {
             boolean full = tokens.size() == 3 && tokens.get(1).isWord("FULL");
@@ -107,6 +109,21 @@ public sealed interface ProxyStatement {
             case "SESSIONS" -> Optional.of(new Sessions());
             default -> Optional.empty();
         };
+    }
+
+    /** What {@code SHOW STATUS LIKE} or {@code WHERE Variable_name =} asks for, in lower case; else empty. */
+    private static String statusVariable(List<Token> tokens) {
+        Token scope = tokens.get(1);
+        int at = scope.isWord("SESSION") || scope.isWord("LOCAL") || scope.isWord("GLOBAL") ? 2 : 1;
+        boolean like = tokens.size() == at + 3 && tokens.get(at + 1).isWord("LIKE");
+        boolean where = tokens.size() == at + 5
+                && tokens.get(at + 1).isWord("WHERE")
+                && tokens.get(at + 2).text().equalsIgnoreCase("Variable_name")
+                && (tokens.get(at + 3).isSymbol("=") || tokens.get(at + 3).isWord("LIKE"));
+        Token name = tokens.get(tokens.size() - 1);
+        return (like || where) && tokens.get(at).isWord("STATUS") && name.kind() == Token.Kind.STRING
+                ? name.text().replace("\\", "").toLowerCase(Locale.ROOT)
+                : "";
     }
 
     private static Optional<ProxyStatement> select(List<Token> tokens) {
@@ -144,13 +161,14 @@ public sealed interface ProxyStatement {
                 && token.text().toLowerCase(Locale.ROOT).startsWith(PREFIX + "_");
     }
 
-    /** Whether {@code sql} mentions the proxy or TLS at all: only then the other methods need be asked. */
+    /** Whether {@code sql} mentions any of this at all: only then the other methods need be asked. */
     static boolean mayConcernProxy(String sql) {
         for (int i = sql.length() - TLS_PREFIX.length(); i >= 0; i--) {
             char first = sql.charAt(i);
             if ((first == 's' || first == 'S')
                     && (sql.regionMatches(true, i, PREFIX, 0, PREFIX.length())
-                            || sql.regionMatches(true, i, TLS_PREFIX, 0, TLS_PREFIX.length()))) {
+                            || sql.regionMatches(true, i, CONNECTED, 0, CONNECTED.length())
+|| sql.regionMatches(true, i, TLS_PREFIX, 0, TLS_PREFIX.length()))) {
                 return true;
             }
         }

@@ -36,6 +36,7 @@ static final Duration PEER_WAIT = Duration.ofSeconds(3);
     private static final String MIN_SEQ = "shareddb_min_seq";
     private static final String TRACK_SEQ = "shareddb_track_seq";
     private static final String LAST_ENGINE = "shareddb_last_engine";
+private static final String SESSIONS = "sessions";
 
     private final ProxySession session;
 
@@ -65,7 +66,11 @@ if (statement instanceof ProxyStatement.Sessions) {
         if (statement instanceof ProxyStatement.ShowProcessList asked) {
             return !session.isPeer() && showProcessList(text, asked.full());
         }
-        if (statement instanceof ProxyStatement.TlsStatus asked) {
+        if (statement instanceof ProxyStatement.ThreadsConnected) {
+threadsConnected();
+return true;
+}
+if (statement instanceof ProxyStatement.TlsStatus asked) {
             Rows rows = new Rows();
             rows.add(
                     asked.cipher() ? "Ssl_cipher" : "Ssl_version",
@@ -189,6 +194,19 @@ if (statement instanceof ProxyStatement.Sessions) {
         return true;
     }
 
+    /** The clients of all nodes. */
+    private void threadsConnected() {
+        OtherNodes.ask(session, "SHOW SHAREDDB STATUS", PEER_WAIT).thenAccept(status -> {
+            long elsewhere = status.stream()
+                    .filter(row -> SESSIONS.equals(row.text(0)))
+                    .mapToLong(row -> Long.parseLong(String.valueOf(row.text(1))))
+                    .sum();
+            Rows rows = new Rows();
+            rows.add("Threads_connected", elsewhere + session.context().sessions().clients());
+            reply(rows.result());
+        });
+    }
+
     private boolean sessions() {
         List<ColumnDefinition> columns = Collections.nCopies(ProcessEntry.COLUMNS, ColumnDefinition.text("session"));
         new ProcessList(session, "")
@@ -230,7 +248,7 @@ if (statement instanceof ProxyStatement.Sessions) {
         rows.add("session_tls", ClientTls.describe(session.channel(), false));
         rows.add("session_compression", ClientCapabilities.compressionName(session.capabilities()));
         ProxyMetrics.Counters counters = context.metrics().counters();
-        rows.add("sessions", context.sessions().clients());
+        rows.add(SESSIONS, context.sessions().clients());
         rows.add("denied_logins", counters.deniedLogins());
         rows.add("refused_connections", counters.refused());
         rows.add("unauthenticated", context.sessions().unauthenticated());

@@ -191,6 +191,23 @@ class ClusterAccountsIT {
         execute(cluster.leaderPort(), ROOT, "DROP USER careful@'%'");
     }
 
+    @Test
+    void threadsConnectedCountsTheClientsOfAllNodes() throws Exception {
+        try (Connection one = TestProxy.connect(cluster.leaderPort(), ROOT, "");
+                Connection other = TestProxy.connect(cluster.followerPort(), ROOT, "")) {
+            TestProxy.eventually(() -> status(one, "SHOW GLOBAL STATUS LIKE 'Threads_connected'") == 2);
+            TestProxy.eventually(() -> status(other, "SHOW STATUS WHERE `variable_name` = 'Threads_connected'") == 2);
+        }
+    }
+
+    private static int status(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
+            rows.next();
+            return rows.getInt("Value");
+        }
+    }
+
     /** In the form that {@code mariadb-dump --all-databases} and {@code mysqldump --all-databases} give it. */
     @Test
     void aDumpOfAnotherServerBringsItsAccountsAndLeavesTheClustersOwn() throws Exception {
