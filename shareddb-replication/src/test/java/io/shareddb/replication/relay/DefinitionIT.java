@@ -1,5 +1,6 @@
 package io.shareddb.replication.relay;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
 import io.shareddb.replication.engine.sql.Quoting;
 import static io.shareddb.replication.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
  */
 class DefinitionIT {
     private static final Logger log = LoggerFactory.getLogger(DefinitionIT.class);
+
+private static final int CHANGES_OF_A_TABLE = 8;
+private static final int SYNTAX_ERROR = 1064;
 
     private static final List<String> DEFAULTS = List.of(
             "VARCHAR(99) DEFAULT (UUID())",
@@ -80,6 +84,46 @@ class DefinitionIT {
             }
             fixture.awaitApplied(follower);
             assertThat(content(follower)).as("seed=%d", seed).isEqualTo(content(leader));
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.shareddb.replication.engine.TestEngines#mariaDb")
+    void everyEngineHasTheRowsOfTheLeaderWhileOthersWrite(TestEngines.Choice choice) throws Exception {
+        long seed = Long.getLong("shareddb.definitions.seed", 1);
+        DefinitionGenerator generator = new DefinitionGenerator(seed);
+        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+            TestEngine leader = fixture.leader();
+            TestEngine follower = fixture.follower();
+            try (Connection session = leader.asClient()) {
+                run(session, "CREATE DATABASE d", "USE d", "CREATE SEQUENCE s");
+                run(session, "SET @v = 5, div_precision_increment = 9, old_mode = ''");
+                for (int i = 0; i < Integer.getInteger("shareddb.definitions.random", 6); i++) {
+                    String table = "t" + i;
+                    List<String> history = new ArrayList<>(List.of(generator.create(table)));
+                    run(session, history.get(0));
+                    try (ConcurrentWriters writers = new ConcurrentWriters(leader, "d." + table)) {
+                        for (int change = 0; change < CHANGES_OF_A_TABLE; change++) {
+                            writers.awaitProgress();
+                            history.add(attempt(fixture, session, generator.alter(table)));
+                        }
+                    }
+                    assertThatCode(() -> fixture.awaitApplied(follower)).as("seed=%d %s", seed, history).doesNotThrowAnyException();
+                    assertThat(content(follower)).as("seed=%d %s", seed, history).isEqualTo(content(leader));
+                    run(session, "DROP TABLE " + table);
+                }
+            }
+        }
+    }
+
+    /** Returns the statement, with its error if it has failed. */
+    private static String attempt(ReplicationFixture fixture, Connection session, String sql) {
+        try {
+            define(fixture, session, sql);
+            return sql;
+        } catch (SQLException e) {
+            assertThat(e.getErrorCode()).as("%s: %s", sql, e).isNotIn(0, SYNTAX_ERROR);
+            return sql + " -- " + e.getMessage();
         }
     }
 
