@@ -1,5 +1,6 @@
 package io.shareddb.replication.relay;
 
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import io.shareddb.replication.engine.sql.Quoting;
 import static io.shareddb.replication.relay.ReplicationFixture.run;
@@ -81,6 +82,7 @@ private static final int SYNTAX_ERROR = 1064;
                 run(session, "SELECT * FROM renamed");
                 byChance(fixture, session, new Random(seed));
  atRunTime(fixture, session);
+rollBackDuringCopy(fixture, leader, session);
             }
             fixture.awaitApplied(follower);
             assertThat(content(follower)).as("seed=%d", seed).isEqualTo(content(leader));
@@ -162,6 +164,22 @@ private static final int SYNTAX_ERROR = 1064;
                 define(fixture, session, call);
             }
         }
+    }
+
+    /** Left to itself, the engine would keep the row that is rolled back. */
+    private static void rollBackDuringCopy(ReplicationFixture fixture, TestEngine leader, Connection session) throws SQLException {
+        run(session, "CREATE TABLE parts (n INT PRIMARY KEY) PARTITION BY HASH (n) PARTITIONS 2");
+        run(session, "INSERT INTO parts SELECT seq FROM seq_1_to_20000");
+        String alter = "ALTER TABLE parts FORCE, ALGORITHM = COPY";
+        try (Connection other = leader.asClient()) {
+            CompletableFuture<String> copy = CompletableFuture.supplyAsync(() -> attempt(fixture, session, alter));
+            while (!copy.isDone()) {
+                run(other, "BEGIN", "INSERT IGNORE INTO d.parts VALUES (0)", "ROLLBACK");
+            }
+            assertThat(copy.join()).isEqualTo(alter);
+        }
+        assertThat(leader.value("SELECT MIN(n) FROM d.parts")).isEqualTo("1");
+        run(session, "DROP TABLE parts");
     }
 
     private static void byChance(ReplicationFixture fixture, Connection session, Random random) throws SQLException {

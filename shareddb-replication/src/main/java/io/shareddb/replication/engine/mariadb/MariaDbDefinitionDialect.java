@@ -50,11 +50,18 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
      * the session computes as appliers do.
      */
     private static final String QUESTION =
-            "SELECT CONCAT(IF(FIND_IN_SET('UTF8_IS_UTF8MB3',@@old_mode),'3','4'),%s,COALESCE((SELECT"
-                    + " GROUP_CONCAT(LOWER(variable_name),'=DEFAULT' SEPARATOR ', ') FROM information_schema.system_variables"
+            "SELECT CONCAT(IF(FIND_IN_SET('UTF8_IS_UTF8MB3',@@old_mode),'3','4'),%s,CONCAT_WS(', ',%s,(SELECT"
+                    + " GROUP_CONCAT(LOWER(variable_name),'=DEFAULT' SEPARATOR ', ')"
+                    + " FROM information_schema.system_variables"
                     + " WHERE session_value<>global_value AND variable_name IN ('"
                     + String.join("','", NEUTRALISED).toUpperCase(Locale.ROOT)
-                    + "')),''))";
+                    + "'))))";
+
+    /**
+     * Since 11.2 others may write while {@code ALTER TABLE} copies a table. Of a partitioned one, the copy keeps what
+     * they roll back (seen with 11.4.5), which no other engine has. This makes them wait, as before 11.2.
+     */
+    private static final String LOCKING_COPY = "old_mode=CONCAT(@@old_mode,',LOCK_ALTER_TABLE_COPY')";
 
     @Override
     public boolean concerns(CharSequence sql) {
@@ -67,18 +74,31 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
                 .map(Prepared::expression)
                 .filter(name -> !name.isEmpty());
         if (expression.isPresent()) {
-            return "SELECT CONCAT((" + QUESTION.replace("%s", "'-'") + "),CHAR(10),COALESCE(" + expression.get()
+            return "SELECT CONCAT((" + QUESTION.formatted("'-'", "NULL") + "),CHAR(10),COALESCE(" + expression.get()
                     + ",''))";
         }
         List<Definition> definitions = DefinitionText.of(sql, backslashEscapes, false);
         Optional<AlterTable> numbering =
                 definitions.size() == 1 ? definitions.get(0).alter().filter(AlterTable::numbersRows) : Optional.empty();
-        return QUESTION.replace(
-                "%s",
+        return QUESTION.formatted(
                 numbering
                         .map(alter -> "IF((" + ExactAlter.key(ExactAlter.place(alter, backslashEscapes))
                                 + ") IS NULL,'-','k')")
-                        .orElse("'-'"));
+                        .orElse("'-'"), lockingCopy(definitions, backslashEscapes));
+    }
+
+    /** An expression that yields {@link #LOCKING_COPY} where that is needed, else NULL. */
+    private static String lockingCopy(List<Definition> definitions, boolean backslashEscapes) {
+        String partitioned = definitions.stream()
+                .flatMap(definition -> definition.alter().stream())
+                .map(alter -> "EXISTS (SELECT 1 FROM information_schema.partitions WHERE "
+                        + ExactAlter.place(alter, backslashEscapes) + " AND partition_name IS NOT NULL)")
+                .distinct()
+                .collect(Collectors.joining(" OR "));
+        return partitioned.isEmpty()
+                ? "NULL"
+                : "IF(VERSION() NOT REGEXP '^(10|11[.][01])[.]' AND (" + partitioned + "),"
+                        + ExactAlter.literal(LOCKING_COPY, backslashEscapes) + ",NULL)";
     }
 
     @Override
@@ -100,7 +120,8 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
         StringBuilder out = new StringBuilder(sql.length() + session.length() + 32);
         int from = 0;
         boolean locks = false;
-        for (Definition definition : DefinitionText.of(sql, backslashEscapes, !session.isEmpty())) {
+        boolean shapesValues = NEUTRALISED.stream().anyMatch(session::contains);
+for (Definition definition : DefinitionText.of(sql, backslashEscapes, shapesValues)) {
             out.append(sql, from, definition.begin());
             from = definition.end();
             String own = sql.substring(definition.begin(), from);
