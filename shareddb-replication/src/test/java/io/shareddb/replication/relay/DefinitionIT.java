@@ -111,11 +111,16 @@ rollBackDuringCopy(fixture, leader, session);
                         }
                     }
                     assertThatCode(() -> fixture.awaitApplied(follower)).as("seed=%d %s", seed, history).doesNotThrowAnyException();
-                    assertThat(content(follower)).as("seed=%d %s", seed, history).isEqualTo(content(leader));
+                    assertThat(withoutCounters(content(follower))).as("seed=%d %s", seed, history).isEqualTo(withoutCounters(content(leader)));
                     run(session, "DROP TABLE " + table);
                 }
             }
         }
+    }
+
+    /** Ids that were rolled back are used up on the leader alone. */
+    private static List<String> withoutCounters(List<String> content) {
+        return content.stream().map(line -> line.replaceFirst(" AUTO_INCREMENT=\\d+", "")).toList();
     }
 
     /** Returns the statement, with its error if it has failed. */
