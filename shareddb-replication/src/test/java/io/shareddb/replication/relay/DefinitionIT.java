@@ -83,6 +83,7 @@ private static final int SYNTAX_ERROR = 1064;
                 byChance(fixture, session, new Random(seed));
  atRunTime(fixture, session);
 rollBackDuringCopy(fixture, leader, session);
+numberWhileOthersWrite(fixture, leader, session);
             }
             fixture.awaitApplied(follower);
             assertThat(content(follower)).as("seed=%d", seed).isEqualTo(content(leader));
@@ -185,6 +186,17 @@ rollBackDuringCopy(fixture, leader, session);
         }
         assertThat(leader.value("SELECT MIN(n) FROM d.parts")).isEqualTo("1");
         run(session, "DROP TABLE parts");
+    }
+
+    private static void numberWhileOthersWrite(ReplicationFixture fixture, TestEngine leader, Connection session) throws SQLException {
+        for (int i = 0; i < 10; i++) {
+            run(session, "CREATE TABLE busy" + i + " (n INT)");
+            try (ConcurrentWriters writers = new ConcurrentWriters(leader, "d.busy" + i)) {
+                writers.awaitProgress();
+                define(fixture, session, "ALTER TABLE busy" + i + " ADD id SERIAL");
+            }
+            run(session, "ALTER TABLE busy" + i + " MODIFY id BIGINT NOT NULL"); // no counter to compare
+        }
     }
 
     private static void byChance(ReplicationFixture fixture, Connection session, Random random) throws SQLException {

@@ -112,6 +112,9 @@ final class ExactAlter {
         if (alter.numbersRows()) {
             findKey();
             out.append("IF shareddb_key IS NULL THEN ");
+            out.append("IF ").append(usesSequence()).append(" THEN ");
+            refuse(ORDER_RECIPE);
+            out.append("END IF; ");
             sendRows("", ORDER_RECIPE);
             out.append("END IF; ");
         }
@@ -124,12 +127,10 @@ final class ExactAlter {
             refuseUnlessSendable("", FILL_RECIPE);
             out.append("END IF; ");
         }
-        out.append("IF EXISTS (SELECT 1 FROM information_schema.columns WHERE ")
-                .append(place)
-                .append(" AND column_default LIKE '%nextval(%') THEN "); // MariaDB cannot alter such a table under a
-        // lock
+        out.append("IF ").append(usesSequence()).append(" THEN ");
         execute(literal("UNLOCK TABLES"));
-        out.append("ELSE ");
+        // Rows that were sent are locked still. Locking again would let writers in, whose order differs by engine.
+        out.append(alter.numbersRows() ? "ELSEIF shareddb_key IS NOT NULL THEN " : "ELSE ");
         execute(literal("LOCK TABLES " + alter.table() + " WRITE"));
         out.append("END IF; ");
         lookForColumns();
@@ -141,6 +142,11 @@ final class ExactAlter {
         }
         execute(literal("UNLOCK TABLES"));
         return out.append("END IF; END").toString();
+    }
+
+    /** MariaDB cannot alter such a table under a lock. */
+    private String usesSequence() {
+        return "EXISTS (SELECT 1 FROM information_schema.columns WHERE " + place + " AND column_default LIKE '%nextval(%')";
     }
 
     private long sequenceCalls() {
