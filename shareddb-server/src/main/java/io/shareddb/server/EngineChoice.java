@@ -156,14 +156,14 @@ final class EngineChoice {
      * node's own certificate, since one that it cannot read would keep it from starting.
      */
     private List<String> tls(EngineBinaries binaries) throws IOException {
-        if ( config.access().tls().mode() == TlsConfig.Mode.OFF) {
+        if (config.access().tls().mode() == TlsConfig.Mode.OFF) {
             return List.of();
         }
         CertificateFiles own = new CertificateFiles(layout.clientCertificate(), layout.clientKey());
         List<String> hosts = ClientCertificate.hosts(config.ports().advertiseHost());
         ClientCertificate.makeUnlessThere(own, config.nodeName(), hosts);
         String on = binaries.kind().product().equals(MARIADB) ? "--ssl" : "--tls-version=TLSv1.2,TLSv1.3";
-return List.of(on, "--ssl-cert=" + own.certificate(), "--ssl-key=" + own.key());
+        return List.of(on, "--ssl-cert=" + own.certificate(), "--ssl-key=" + own.key());
     }
 
     private static EngineBinaries binaries(EngineConfig config) {

@@ -1,11 +1,11 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.role.AppliedSeq.Progress;
 import io.shareddb.replication.archive.LeadershipListener;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineInfo;
+import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.log.NodeId;
 import java.time.Duration;
 import java.util.Optional;
@@ -399,11 +399,12 @@ public final class NodeRole implements Role {
 
     @Override
     public CompletionStage<Void> adoptVariables(EnginePosition position, Duration limit) {
-        return CompletableFuture.completedFuture(position).thenComposeAsync(
-                wanted -> runner.ready() && !rebuild.due()
-                        ? variables.adopt(runner.engine(), wanted, limit)
-                        : CompletableFuture.completedFuture(null),
-                thread::execute);
+        return CompletableFuture.completedFuture(position)
+                .thenComposeAsync(
+                        wanted -> runner.ready() && !rebuild.due()
+                                ? variables.adopt(runner.engine(), wanted, limit)
+                                : CompletableFuture.completedFuture(null),
+                        thread::execute);
     }
 
     private void publish() {

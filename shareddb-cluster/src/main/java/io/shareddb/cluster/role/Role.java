@@ -1,10 +1,10 @@
 package io.shareddb.cluster.role;
 
-import java.time.Duration;
-import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.replication.archive.LeadershipListener;
+import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.log.NodeId;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,8 +1,8 @@
 package io.shareddb.cluster.role;
 
-import java.time.Duration;
-import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.engine.Engine;
+import io.shareddb.replication.gtid.EnginePosition;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -59,7 +59,7 @@ final class VariableSharing {
         thread.work(
                 () -> {
                     job.run();
-return job;
+                    return job;
                 },
                 (done, failure) -> {
                     if (failure == null) {

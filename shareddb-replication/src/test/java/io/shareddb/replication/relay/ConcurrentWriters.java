@@ -21,7 +21,8 @@ final class ConcurrentWriters implements AutoCloseable {
     ConcurrentWriters(TestEngine engine, String table) {
         for (int i = 0; i < WRITERS; i++) {
             Random random = new Random(i);
-            writers.add(CompletableFuture.runAsync(() -> write(engine, table, random), task -> new Thread(task, "writer").start()));
+            writers.add(CompletableFuture.runAsync(
+                    () -> write(engine, table, random), task -> new Thread(task, "writer").start()));
         }
     }
 
@@ -35,11 +36,12 @@ final class ConcurrentWriters implements AutoCloseable {
         try (Connection session = engine.asClient()) {
             while (!closed) {
                 String where = " WHERE n = " + random.nextInt(VALUES) + " LIMIT 1";
-                String change = switch (random.nextInt(4)) {
-                    case 0 -> "UPDATE " + table + " SET n = n + 1" + where;
-                    case 1 -> "DELETE FROM " + table + where;
-                    default -> "INSERT INTO " + table + " (n) VALUES (" + random.nextInt(VALUES) + ")";
-                };
+                String change =
+                        switch (random.nextInt(4)) {
+                            case 0 -> "UPDATE " + table + " SET n = n + 1" + where;
+                            case 1 -> "DELETE FROM " + table + where;
+                            default -> "INSERT INTO " + table + " (n) VALUES (" + random.nextInt(VALUES) + ")";
+                        };
                 try {
                     ReplicationFixture.run(session, "BEGIN", change, random.nextInt(8) == 0 ? "ROLLBACK" : "COMMIT");
                 } catch (SQLException duplicateOrDeadlock) {

@@ -23,7 +23,7 @@ final class DefinitionGenerator {
             "TIMESTAMP(3) DEFAULT NOW(3) ON UPDATE NOW(3)",
             "BIGINT DEFAULT (NEXT VALUE FOR s)",
             "VARCHAR(99) DEFAULT (USER())",
-"INT DEFAULT (@v)",
+            "INT DEFAULT (@v)",
             "DECIMAL(20, 10) DEFAULT (n / 7)",
             "INT AUTO_INCREMENT UNIQUE",
             "SERIAL",

@@ -1,16 +1,15 @@
 package io.shareddb.replication.relay;
 
-import java.util.concurrent.CompletableFuture;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import io.shareddb.replication.engine.sql.Quoting;
 import static io.shareddb.replication.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.DefinitionDialect.Rewriting;
 import io.shareddb.replication.engine.TestEngine;
 import io.shareddb.replication.engine.TestEngines;
+import io.shareddb.replication.engine.sql.Quoting;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -21,6 +20,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 class DefinitionIT {
     private static final Logger log = LoggerFactory.getLogger(DefinitionIT.class);
 
-private static final int CHANGES_OF_A_TABLE = 8;
-private static final int SYNTAX_ERROR = 1064;
+    private static final int CHANGES_OF_A_TABLE = 8;
+    private static final int SYNTAX_ERROR = 1064;
 
     private static final List<String> DEFAULTS = List.of(
             "VARCHAR(99) DEFAULT (UUID())",
@@ -81,9 +81,9 @@ private static final int SYNTAX_ERROR = 1064;
                 define(fixture, session, "RENAME TABLE own TO renamed, utf8 TO utf8mb4");
                 run(session, "SELECT * FROM renamed");
                 byChance(fixture, session, new Random(seed));
- atRunTime(fixture, session);
-rollBackDuringCopy(fixture, leader, session);
-numberWhileOthersWrite(fixture, leader, session);
+                atRunTime(fixture, session);
+                rollBackDuringCopy(fixture, leader, session);
+                numberWhileOthersWrite(fixture, leader, session);
             }
             fixture.awaitApplied(follower);
             assertThat(content(follower)).as("seed=%d", seed).isEqualTo(content(leader));
@@ -111,8 +111,12 @@ numberWhileOthersWrite(fixture, leader, session);
                             history.add(attempt(fixture, session, generator.alter(table)));
                         }
                     }
-                    assertThatCode(() -> fixture.awaitApplied(follower)).as("seed=%d %s", seed, history).doesNotThrowAnyException();
-                    assertThat(withoutCounters(content(follower))).as("seed=%d %s", seed, history).isEqualTo(withoutCounters(content(leader)));
+                    assertThatCode(() -> fixture.awaitApplied(follower))
+                            .as("seed=%d %s", seed, history)
+                            .doesNotThrowAnyException();
+                    assertThat(withoutCounters(content(follower)))
+                            .as("seed=%d %s", seed, history)
+                            .isEqualTo(withoutCounters(content(leader)));
                     run(session, "DROP TABLE " + table);
                 }
             }
@@ -121,7 +125,9 @@ numberWhileOthersWrite(fixture, leader, session);
 
     /** Ids that were rolled back are used up on the leader alone. */
     private static List<String> withoutCounters(List<String> content) {
-        return content.stream().map(line -> line.replaceFirst(" AUTO_INCREMENT=\\d+", "")).toList();
+        return content.stream()
+                .map(line -> line.replaceFirst(" AUTO_INCREMENT=\\d+", ""))
+                .toList();
     }
 
     /** Returns the statement, with its error if it has failed. */
@@ -148,7 +154,8 @@ numberWhileOthersWrite(fixture, leader, session);
         define(fixture, session, "EXECUTE IMMEDIATE CONCAT('ALTER TABLE ', @t, ' ADD u CHAR(36) DEFAULT (UUID())')");
         define(fixture, session, "CREATE PROCEDURE by_argument(s TEXT) EXECUTE IMMEDIATE s");
         define(fixture, session, "CREATE PROCEDURE by_variable() BEGIN PREPARE s FROM @s; EXECUTE s; END");
-        for (String call : List.of("CALL by_argument(@s)", "CALL by_variable()", "BEGIN NOT ATOMIC EXECUTE IMMEDIATE @s; END")) {
+        for (String call :
+                List.of("CALL by_argument(@s)", "CALL by_variable()", "BEGIN NOT ATOMIC EXECUTE IMMEDIATE @s; END")) {
             for (String open : List.of(
                     "alter table late add c char(36) default uuid()",
                     "/* it's */ ALTER TABLE `late` ADD c DOUBLE COMMENT 'it\\'s' DEFAULT (1 +\nRAND ()) COMMENT ''",
@@ -173,7 +180,8 @@ numberWhileOthersWrite(fixture, leader, session);
     }
 
     /** Left to itself, the engine would keep the row that is rolled back. */
-    private static void rollBackDuringCopy(ReplicationFixture fixture, TestEngine leader, Connection session) throws SQLException {
+    private static void rollBackDuringCopy(ReplicationFixture fixture, TestEngine leader, Connection session)
+            throws SQLException {
         run(session, "CREATE TABLE parts (n INT PRIMARY KEY) PARTITION BY HASH (n) PARTITIONS 2");
         run(session, "INSERT INTO parts SELECT seq FROM seq_1_to_20000");
         String alter = "ALTER TABLE parts FORCE, ALGORITHM = COPY";
@@ -188,7 +196,8 @@ numberWhileOthersWrite(fixture, leader, session);
         run(session, "DROP TABLE parts");
     }
 
-    private static void numberWhileOthersWrite(ReplicationFixture fixture, TestEngine leader, Connection session) throws SQLException {
+    private static void numberWhileOthersWrite(ReplicationFixture fixture, TestEngine leader, Connection session)
+            throws SQLException {
         for (int i = 0; i < 10; i++) {
             run(session, "CREATE TABLE busy" + i + " (n INT)");
             try (ConcurrentWriters writers = new ConcurrentWriters(leader, "d.busy" + i)) {

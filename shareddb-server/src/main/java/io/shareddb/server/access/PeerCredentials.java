@@ -36,8 +36,8 @@ public record PeerCredentials(String key, List<String> accepted) {
     /** Connection attribute with the client's address. */
     static final String ADDRESS_ATTRIBUTE = "shareddb_client_address";
 
-/** Connection attribute that is there for clients that use TLS. */
-static final String TLS_ATTRIBUTE = "shareddb_client_tls";
+    /** Connection attribute that is there for clients that use TLS. */
+    static final String TLS_ATTRIBUTE = "shareddb_client_tls";
 
     /** Connection attribute of a peer that wants nothing of an engine. */
     static final String ERRAND_ATTRIBUTE = "shareddb_errand";
@@ -102,9 +102,9 @@ static final String TLS_ATTRIBUTE = "shareddb_client_tls";
             about.put(LOCAL_ATTRIBUTE, "1");
         }
         if (holder.encrypted()) {
-about.put(TLS_ATTRIBUTE, "1");
-}
-return about;
+            about.put(TLS_ATTRIBUTE, "1");
+        }
+        return about;
     }
 
     /** For whom the peer {@code user} works; empty if it does not say so in a way that only peers can. */
@@ -118,7 +118,8 @@ return about;
         }
         return keyOf(user, attributes)
                 .flatMap(peerKey -> secret(attributes, peerKey))
-                .map(secret -> new SessionLogin.Holder(account, secret, inet(address), attributes.containsKey(TLS_ATTRIBUTE)));
+                .map(secret ->
+                        new SessionLogin.Holder(account, secret, inet(address), attributes.containsKey(TLS_ATTRIBUTE)));
     }
 
     private static InetAddress inet(byte[] address) {

@@ -37,7 +37,8 @@ public record SessionLogin(Capabilities capabilities, Map<String, String> attrib
     /** The same as somebody else: each engine has another password for {@link ApiLogin#CLUSTER}. */
     public SessionLogin as(String user, LoginSecret secret) {
         Accounts.Account account = new Accounts.Account(user, Optional.empty(), false);
-        return new SessionLogin(capabilities, attributes, collation, new Holder(account, secret, holder.address(), holder.encrypted()));
+        return new SessionLogin(
+                capabilities, attributes, collation, new Holder(account, secret, holder.address(), holder.encrypted()));
     }
 
     /** At this node's engine. {@code database} is empty for none. */

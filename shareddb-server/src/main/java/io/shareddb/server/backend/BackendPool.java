@@ -65,7 +65,7 @@ public final class BackendPool implements Backend.Owner {
             int collation,
             Accounts.Account account,
             Object secret,
-boolean encrypted,
+            boolean encrypted,
             @Nullable InetAddress client,
             String database) {}
 
@@ -97,7 +97,7 @@ boolean encrypted,
                 login.collation(),
                 holder.account(),
                 holder.secret(),
-holder.encrypted(),
+                holder.encrypted(),
                 route.local() && holder.account().identity().isEmpty() ? null : holder.address(),
                 database);
     }

@@ -1,8 +1,7 @@
 package io.shareddb.server.backend;
 
-import io.netty.handler.ssl.SslContext;
-import org.jspecify.annotations.Nullable;
 import io.netty.channel.EventLoop;
+import io.netty.handler.ssl.SslContext;
 import io.shareddb.protocol.auth.LoginSecret;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.server.access.Accounts;
@@ -17,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens connections to this node's engine as clients' accounts, by the first {@link EngineRoute} that is one.
@@ -30,7 +30,7 @@ public final class EngineConnector {
     private static final long ROUNDABOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final Map<Accounts.Account, Long> roundabout = new ConcurrentHashMap<>();
-private final Map<Accounts.Account, Long> requiresTls = new ConcurrentHashMap<>();
+    private final Map<Accounts.Account, Long> requiresTls = new ConcurrentHashMap<>();
 
     /**
      * Connects and logs in on {@code loop}, where the result completes too.
@@ -92,7 +92,12 @@ private final Map<Accounts.Account, Long> requiresTls = new ConcurrentHashMap<>(
                 : login;
     }
 
-    private record Attempt(EventLoop loop, SessionLogin login, String database, Backend.Route route, @Nullable SslContext tls) {
+    private record Attempt(
+            EventLoop loop,
+            SessionLogin login,
+            String database,
+            Backend.Route route,
+            @Nullable SslContext tls) {
         Attempt withTls() {
             return new Attempt(loop, login, database, route, EngineTls.CLIENT);
         }
@@ -129,7 +134,7 @@ private final Map<Accounts.Account, Long> requiresTls = new ConcurrentHashMap<>(
         return cause instanceof SqlException refused && ProxyErrors.isTooManyConnections(refused.error());
     }
 
-private static boolean isDenied(Throwable cause) {
-return cause instanceof SqlException refused && ProxyErrors.isAccessDenied(refused.error());
-}
+    private static boolean isDenied(Throwable cause) {
+        return cause instanceof SqlException refused && ProxyErrors.isAccessDenied(refused.error());
+    }
 }

@@ -16,7 +16,9 @@ final class EngineTls {
 
     private static SslContext client() {
         try {
-            return SslContextBuilder.forClient().trustManager(InsecureTrustManagerFactory.INSTANCE).build();
+            return SslContextBuilder.forClient()
+                    .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                    .build();
         } catch (SSLException e) {
             throw new IllegalStateException("TLS is part of every JDK", e);
         }

@@ -62,8 +62,8 @@ public sealed interface ProxyStatement {
     /** What the names of the status of TLS begin with. */
     String TLS_PREFIX = "ssl";
 
-/** How {@code Threads_connected} ends, from the letter that the others begin with. */
-String CONNECTED = "s_connected";
+    /** How {@code Threads_connected} ends, from the letter that the others begin with. */
+    String CONNECTED = "s_connected";
 
     /** Reads {@code sql}; empty if it is an engine's business. */
     static Optional<ProxyStatement> parse(CharSequence sql) {
@@ -89,14 +89,17 @@ String CONNECTED = "s_connected";
         if (status.equals("threads_connected")) {
             return Optional.of(new ThreadsConnected());
         }
-        if ((status.equals("ssl_cipher") || status.equals("ssl_version")) && !tokens.get(1).isWord("GLOBAL")) {
+        if ((status.equals("ssl_cipher") || status.equals("ssl_version"))
+                && !tokens.get(1).isWord("GLOBAL")) {
             return Optional.of(new TlsStatus(status.equals("ssl_cipher")));
         }
         if (tokens.get(tokens.size() - 1).isWord("PROCESSLIST")) {
             boolean full = tokens.size() == 3 && tokens.get(1).isWord("FULL");
             return full || tokens.size() == 2 ? Optional.of(new ShowProcessList(full)) : Optional.empty();
         }
-        if (tokens.size() == 4 && tokens.get(1).isWord("SHAREDDB") && tokens.get(2).isWord("VARIABLES")) {
+        if (tokens.size() == 4
+                && tokens.get(1).isWord("SHAREDDB")
+                && tokens.get(2).isWord("VARIABLES")) {
             String seq = tokens.get(3).text();
             return seq.matches("\\d{1,18}") ? Optional.of(new AdoptVariables(Long.parseLong(seq))) : Optional.empty();
         }
@@ -168,7 +171,7 @@ String CONNECTED = "s_connected";
             if ((first == 's' || first == 'S')
                     && (sql.regionMatches(true, i, PREFIX, 0, PREFIX.length())
                             || sql.regionMatches(true, i, CONNECTED, 0, CONNECTED.length())
-|| sql.regionMatches(true, i, TLS_PREFIX, 0, TLS_PREFIX.length()))) {
+                            || sql.regionMatches(true, i, TLS_PREFIX, 0, TLS_PREFIX.length()))) {
                 return true;
             }
         }

@@ -249,7 +249,7 @@ final class ReadRules {
         if (what.equals("CREATE")
                 && at + 1 < tokens.size()
                 && (tokens.get(at + 1).isWord("TABLE") || tokens.get(at + 1).isWord("EVENT"))) {
- return Statement.of(Kind.READ, Target.LEADER); // it shows the next id, or whether the event is enabled
+            return Statement.of(Kind.READ, Target.LEADER); // it shows the next id, or whether the event is enabled
         }
         boolean count = what.equals("COUNT"); // SHOW COUNT(*) WARNINGS
         if (SHOW_LAST.contains(what) || count) {

@@ -1,10 +1,10 @@
 package io.shareddb.server.routing;
 
-import java.util.stream.Stream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What one text from a client, often one statement, means for its session. Immutable.
@@ -156,7 +156,10 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
     public List<String> settings() {
         return detail.isEmpty()
                 ? List.of()
-                : Stream.of(detail.split(",", -1)).filter(name -> !name.equals(EVENTS)).map(name -> name.toLowerCase(Locale.ROOT)).toList();
+                : Stream.of(detail.split(",", -1))
+                        .filter(name -> !name.equals(EVENTS))
+                        .map(name -> name.toLowerCase(Locale.ROOT))
+                        .toList();
     }
 
     /**

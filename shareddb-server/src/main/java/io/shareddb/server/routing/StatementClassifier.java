@@ -33,7 +33,8 @@ public final class StatementClassifier {
         Statement statement = classify(tokens, statements);
         for (List<Token> one : statements) {
             if (changesEvent(one)) {
-                return statement.about(statement.detail().isEmpty() ? Statement.EVENTS : statement.detail() + "," + Statement.EVENTS);
+                return statement.about(
+                        statement.detail().isEmpty() ? Statement.EVENTS : statement.detail() + "," + Statement.EVENTS);
             }
         }
         return statement;
@@ -147,7 +148,8 @@ public final class StatementClassifier {
 
     private static boolean changesEvent(List<Token> statement) {
         Token verb = statement.get(0);
-        return (verb.isWord("CREATE") || verb.isWord("ALTER") || verb.isWord("DROP")) && objectKind(statement).equals("EVENT");
+        return (verb.isWord("CREATE") || verb.isWord("ALTER") || verb.isWord("DROP"))
+                && objectKind(statement).equals("EVENT");
     }
 
     /** The keyword for what is created, altered or dropped; empty if there is none. */
@@ -156,9 +158,9 @@ public final class StatementClassifier {
         while (at < statement.size() && isBeforeKind(statement.get(at))) {
             at += statement.get(at).isWord("DEFINER") ? 3 : 1; // with = and the user
         }
-        return at < statement.size()
-                && statement.get(at).kind() == Token.Kind.WORD
-                ? statement.get(at).text() : "";
+        return at < statement.size() && statement.get(at).kind() == Token.Kind.WORD
+                ? statement.get(at).text()
+                : "";
     }
 
     /** What may stand between {@code CREATE} and what is created, the definer's host included. */

@@ -135,10 +135,10 @@ final class ChangeUser {
     }
 
     private boolean isEncrypted() {
-return session.channel().pipeline().get(SslHandler.class) != null;
-}
+        return session.channel().pipeline().get(SslHandler.class) != null;
+    }
 
-private InetAddress address() {
+    private InetAddress address() {
         if (session.channel().remoteAddress() instanceof InetSocketAddress remote) {
             return remote.getAddress();
         }

@@ -1,7 +1,5 @@
 package io.shareddb.server.session;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.StatusFlag;
@@ -22,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +42,7 @@ final class InFlightCommand implements ResponseStream.Sink {
     private boolean stateChanged;
     private boolean explained; // what changed the state
     private boolean commits;
-private boolean records; // the OK at hand waits until the cluster has what was set
+    private boolean records; // the OK at hand waits until the cluster has what was set
     private boolean failed;
     private @Nullable Gtid held;
     private boolean resolving;
@@ -206,9 +206,12 @@ private boolean records; // the OK at hand waits until the cluster has what was 
     /** What was set is told to be set when it is so for the cluster, and not before. */
     private void recordVariables() {
         backend.channel().config().setAutoRead(false);
-        session.context().cluster().recordVariables().thenComposeAsync(recorded -> spreadVariables(), backend.channel().eventLoop()).whenComplete((done, failure) -> backend.channel()
-                .eventLoop()
-                .execute(() -> {
+        session.context()
+                .cluster()
+                .recordVariables()
+                .thenComposeAsync(
+                        recorded -> spreadVariables(), backend.channel().eventLoop())
+                .whenComplete((done, failure) -> backend.channel().eventLoop().execute(() -> {
                     if (session.inFlight() != this) {
                         return; // the client has gone, or the connection has
                     }
@@ -231,7 +234,8 @@ private boolean records; // the OK at hand waits until the cluster has what was 
             return CompletableFuture.completedFuture(null);
         }
         long seq = session.context().cluster().history().committedSeq();
-        return OtherNodes.ask(session, "SHOW SHAREDDB VARIABLES " + seq, ProxyStatements.PEER_WAIT).thenRun(() -> {});
+        return OtherNodes.ask(session, "SHOW SHAREDDB VARIABLES " + seq, ProxyStatements.PEER_WAIT)
+                .thenRun(() -> {});
     }
 
     private void noteInsertId(OkPacket ok) {
@@ -319,9 +323,9 @@ private boolean records; // the OK at hand waits until the cluster has what was 
             return; // the client has gone, or the connection has
         }
         if (committed && records) {
-held = null;
-recordVariables();
-} else if (committed) {
+            held = null;
+            recordVariables();
+        } else if (committed) {
             held = null;
             backend.channel().config().setAutoRead(true);
             stream.release();
@@ -358,8 +362,8 @@ recordVariables();
             session.context().metrics().resolvedCommits.increment();
         }
         boolean halfDone = records && result == CommitResolution.Result.COMMITTED;
-switch (halfDone ? CommitResolution.Result.UNKNOWN : result) {
- case COMMITTED -> {
+        switch (halfDone ? CommitResolution.Result.UNKNOWN : result) {
+            case COMMITTED -> {
                 held = null;
                 stream.release();
                 session.flush();

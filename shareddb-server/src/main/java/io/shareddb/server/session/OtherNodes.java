@@ -1,13 +1,13 @@
 package io.shareddb.server.session;
 
+import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.server.access.SessionLogin;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.net.InetSocketAddress;
-import io.shareddb.protocol.packet.TextRow;
 
 /** Asks the proxies of all other nodes at once, as the account of a session. Event loop only. */
 final class OtherNodes {
@@ -26,11 +26,14 @@ final class OtherNodes {
                 .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApplyAsync(
-                        done -> answers.stream().flatMap(answer -> answer.join().stream()).toList(),
+                        done -> answers.stream()
+                                .flatMap(answer -> answer.join().stream())
+                                .toList(),
                         session.channel().eventLoop());
     }
 
-    private static CompletableFuture<List<TextRow>> ask(ProxySession session, SessionLogin login, InetSocketAddress node, String question) {
+    private static CompletableFuture<List<TextRow>> ask(
+            ProxySession session, SessionLogin login, InetSocketAddress node, String question) {
         return SideConnection.toPeer(session.context(), node, login, true)
                 .query(session.channel().eventLoop(), question)
                 .exceptionally(unreachable -> List.of())

@@ -1,13 +1,12 @@
 package io.shareddb.server.session;
 
-import java.time.Duration;
 import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.server.access.SessionLogin;
 import io.shareddb.server.cluster.LocalEngine;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -52,11 +51,13 @@ final class ProcessList {
     /** Those of the whole cluster, by id. Nodes that do not answer in time are left out. */
     CompletionStage<List<ProcessEntry>> all() {
         return here().thenCombineAsync(
-                OtherNodes.ask(session, QUESTION, Duration.ofSeconds(SECONDS)),
-                (own, rows) -> merge(Stream.concat(own.stream(), rows.stream()
-                        .filter(row -> row.values().size() == ProcessEntry.COLUMNS)
-                        .map(ProcessEntry::of))),
-                session.channel().eventLoop());
+                        OtherNodes.ask(session, QUESTION, Duration.ofSeconds(SECONDS)),
+                        (own, rows) -> merge(Stream.concat(
+                                own.stream(),
+                                rows.stream()
+                                        .filter(row -> row.values().size() == ProcessEntry.COLUMNS)
+                                        .map(ProcessEntry::of))),
+                        session.channel().eventLoop());
     }
 
     /** What a session's statement waits for is known where it is executed. */

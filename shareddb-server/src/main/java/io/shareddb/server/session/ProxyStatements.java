@@ -1,8 +1,5 @@
 package io.shareddb.server.session;
 
-import java.util.concurrent.TimeUnit;
-import io.shareddb.server.cluster.ClusterAccess;
-import java.time.Duration;
 import io.netty.channel.EventLoop;
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.protocol.packet.ColumnDefinition;
@@ -13,30 +10,33 @@ import io.shareddb.replication.log.NodeId;
 import io.shareddb.server.access.ClientCapabilities;
 import io.shareddb.server.access.ClientTls;
 import io.shareddb.server.backend.ConnectionRole;
+import io.shareddb.server.cluster.ClusterAccess;
 import io.shareddb.server.cluster.CommittedHistory;
 import io.shareddb.server.error.ProxyErrors;
 import io.shareddb.server.proxy.config.ProxyMetrics;
 import io.shareddb.server.routing.Consistency;
 import io.shareddb.server.routing.ProxyStatement;
 import io.shareddb.server.routing.SessionPin;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Executes what is about the proxy itself. Event loop only. */
 final class ProxyStatements {
-/** How long a statement waits for what other nodes add to it. */
-static final Duration PEER_WAIT = Duration.ofSeconds(3);
+    /** How long a statement waits for what other nodes add to it. */
+    static final Duration PEER_WAIT = Duration.ofSeconds(3);
 
     private static final String CONSISTENCY = "shareddb_consistency";
     private static final String SEQ = "shareddb_seq";
     private static final String MIN_SEQ = "shareddb_min_seq";
     private static final String TRACK_SEQ = "shareddb_track_seq";
     private static final String LAST_ENGINE = "shareddb_last_engine";
-private static final String SESSIONS = "sessions";
+    private static final String SESSIONS = "sessions";
 
     private final ProxySession session;
 
@@ -58,19 +58,19 @@ private static final String SESSIONS = "sessions";
             return session.isPeer() && barrier();
         }
         if (statement instanceof ProxyStatement.AdoptVariables adopt) {
-return session.isPeer() && adoptVariables(adopt.seq());
-}
-if (statement instanceof ProxyStatement.Sessions) {
+            return session.isPeer() && adoptVariables(adopt.seq());
+        }
+        if (statement instanceof ProxyStatement.Sessions) {
             return session.isPeer() && sessions();
         }
         if (statement instanceof ProxyStatement.ShowProcessList asked) {
             return !session.isPeer() && showProcessList(text, asked.full());
         }
         if (statement instanceof ProxyStatement.ThreadsConnected) {
-threadsConnected();
-return true;
-}
-if (statement instanceof ProxyStatement.TlsStatus asked) {
+            threadsConnected();
+            return true;
+        }
+        if (statement instanceof ProxyStatement.TlsStatus asked) {
             Rows rows = new Rows();
             rows.add(
                     asked.cipher() ? "Ssl_cipher" : "Ssl_version",
@@ -190,7 +190,9 @@ if (statement instanceof ProxyStatement.TlsStatus asked) {
                 .thenCompose(reached -> cluster.adoptVariables(PEER_WAIT))
                 .toCompletableFuture()
                 .orTimeout(PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                .whenCompleteAsync((done, failure) -> reply(TextResult.of("seq", Long.toString(seq))), session.channel().eventLoop());
+                .whenCompleteAsync(
+                        (done, failure) -> reply(TextResult.of("seq", Long.toString(seq))),
+                        session.channel().eventLoop());
         return true;
     }
 
@@ -202,7 +204,9 @@ if (statement instanceof ProxyStatement.TlsStatus asked) {
                     .mapToLong(row -> Long.parseLong(String.valueOf(row.text(1))))
                     .sum();
             Rows rows = new Rows();
-            rows.add("Threads_connected", elsewhere + session.context().sessions().clients());
+            rows.add(
+                    "Threads_connected",
+                    elsewhere + session.context().sessions().clients());
             reply(rows.result());
         });
     }

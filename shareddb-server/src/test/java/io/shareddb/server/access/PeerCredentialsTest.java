@@ -16,8 +16,8 @@ class PeerCredentialsTest {
 
     private static Map<String, String> sentBy(PeerCredentials peer) {
         Accounts.Account account = new Accounts.Account("app", Optional.empty(), false);
-        return peer.attributes(
-                new SessionLogin.Holder(account, new LoginSecret.Password("hers"), InetAddress.getLoopbackAddress(), false));
+        return peer.attributes(new SessionLogin.Holder(
+                account, new LoginSecret.Password("hers"), InetAddress.getLoopbackAddress(), false));
     }
 
     private static Optional<String> key(PeerCredentials at, PeerCredentials of) {

@@ -35,7 +35,8 @@ class SealedSecretTest {
     void peersSayForWhomTheyWork() {
         PeerCredentials peers = PeerCredentials.of("key", Optional.empty());
         Accounts.Account account = new Accounts.Account("app", Optional.of("app@10.%"), true);
-        SessionLogin.Holder holder = new SessionLogin.Holder(account, SECRETS.get(1), InetAddress.getLoopbackAddress(), true);
+        SessionLogin.Holder holder =
+                new SessionLogin.Holder(account, SECRETS.get(1), InetAddress.getLoopbackAddress(), true);
         Map<String, String> attributes = peers.attributes(holder);
         assertThat(attributes.toString()).doesNotContain("secret'").doesNotContain("sëcret");
         assertThat(peers.holder(PeerCredentials.USER, attributes)).contains(holder);

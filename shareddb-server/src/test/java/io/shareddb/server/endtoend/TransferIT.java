@@ -192,7 +192,8 @@ class TransferIT {
         for (int node : Cluster.nodes()) {
             try (Connection connection = cluster.connect(node, "");
                     Statement statement = connection.createStatement()) {
-                assertThat(Engines.column(statement, "SELECT status FROM information_schema.events ORDER BY event_name"))
+                assertThat(Engines.column(
+                                statement, "SELECT status FROM information_schema.events ORDER BY event_name"))
                         .containsExactly("ENABLED", "DISABLED", "ENABLED", "DISABLED");
             }
         }

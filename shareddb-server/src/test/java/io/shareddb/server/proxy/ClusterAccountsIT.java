@@ -164,7 +164,8 @@ class ClusterAccountsIT {
             execute(at, ROOT, "SET GLOBAL group_concat_max_len = " + at);
             for (int port : cluster.ports()) {
                 try (Connection connection = TestProxy.connect(port, ROOT, "")) {
-                    assertThat(ProxyEngine.value(connection, "SELECT @@group_concat_max_len")).isEqualTo(Integer.toString(at));
+                    assertThat(ProxyEngine.value(connection, "SELECT @@group_concat_max_len"))
+                            .isEqualTo(Integer.toString(at));
                 }
             }
         }
@@ -174,8 +175,12 @@ class ClusterAccountsIT {
     @Test
     void anAccountThatRequiresTlsLogsInWithItAndNotWithout() throws Exception {
         Credentials careful = new Credentials("careful", "careful");
-        execute(cluster.leaderPort(), ROOT, "CREATE TABLE secured (port INT PRIMARY KEY)",
-                "CREATE USER careful@'%' IDENTIFIED BY 'careful'", "GRANT ALL ON test.* TO careful@'%'");
+        execute(
+                cluster.leaderPort(),
+                ROOT,
+                "CREATE TABLE secured (port INT PRIMARY KEY)",
+                "CREATE USER careful@'%' IDENTIFIED BY 'careful'",
+                "GRANT ALL ON test.* TO careful@'%'");
         awaitLogin(careful, true);
         execute(cluster.leaderPort(), ROOT, "ALTER USER careful@'%' REQUIRE SSL");
         awaitLogin(careful, false);
@@ -183,10 +188,14 @@ class ClusterAccountsIT {
             try (Connection connection = TestProxy.connect(port, careful, "&sslMode=REQUIRED");
                     Statement statement = connection.createStatement()) {
                 statement.execute("INSERT INTO secured VALUES (" + port + ")");
-                assertThat(ProxyEngine.value(connection, "SELECT CURRENT_USER() FROM secured WHERE port = " + port)).isEqualTo("careful@%");
-                assertThat(ProxyEngine.value(connection, "SELECT REPEAT('x', 1000000)")).hasSize(1_000_000);
+                assertThat(ProxyEngine.value(connection, "SELECT CURRENT_USER() FROM secured WHERE port = " + port))
+                        .isEqualTo("careful@%");
+                assertThat(ProxyEngine.value(connection, "SELECT REPEAT('x', 1000000)"))
+                        .hasSize(1_000_000);
             }
-            assertThat(logsIn(port, careful)).as("with the connections that were given back").isFalse();
+            assertThat(logsIn(port, careful))
+                    .as("with the connections that were given back")
+                    .isFalse();
         }
         execute(cluster.leaderPort(), ROOT, "DROP USER careful@'%'");
     }

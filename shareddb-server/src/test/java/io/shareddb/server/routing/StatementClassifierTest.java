@@ -60,9 +60,9 @@ class StatementClassifierTest {
                 "SHOW CREATE TABLE t",
                 "SHOW TABLE STATUS",
                 "SHOW STATUS",
-"SHOW EVENTS",
-"SHOW CREATE EVENT e",
-"SELECT status FROM `information_schema`.events",
+                "SHOW EVENTS",
+                "SHOW CREATE EVENT e",
+                "SELECT status FROM `information_schema`.events",
                 "SHOW GLOBAL STATUS LIKE 'Com_select'",
                 "SHOW STATUS LIKE 'Threads_connected'"
             })

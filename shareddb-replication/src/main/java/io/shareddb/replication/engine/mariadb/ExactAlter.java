@@ -146,7 +146,8 @@ final class ExactAlter {
 
     /** MariaDB cannot alter such a table under a lock. */
     private String usesSequence() {
-        return "EXISTS (SELECT 1 FROM information_schema.columns WHERE " + place + " AND column_default LIKE '%nextval(%')";
+        return "EXISTS (SELECT 1 FROM information_schema.columns WHERE " + place
+                + " AND column_default LIKE '%nextval(%')";
     }
 
     private long sequenceCalls() {

@@ -84,7 +84,8 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
                 numbering
                         .map(alter -> "IF((" + ExactAlter.key(ExactAlter.place(alter, backslashEscapes))
                                 + ") IS NULL,'-','k')")
-                        .orElse("'-'"), lockingCopy(definitions, backslashEscapes));
+                        .orElse("'-'"),
+                lockingCopy(definitions, backslashEscapes));
     }
 
     /** An expression that yields {@link #LOCKING_COPY} where that is needed, else NULL. */
@@ -115,13 +116,14 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
         }
         boolean utf8Mb4 = !answer.isEmpty() && answer.charAt(0) == UTF8_IS_UTF8MB4;
         String session = answer.isEmpty() ? "" : answer.substring(FLAGS);
-        String sql = DynamicSqlGuard.addTo(utf8Mb4 ? DefinitionText.withUtf8Mb4(text, backslashEscapes) : text, backslashEscapes);
+        String sql = DynamicSqlGuard.addTo(
+                utf8Mb4 ? DefinitionText.withUtf8Mb4(text, backslashEscapes) : text, backslashEscapes);
         boolean ordered = !answer.isEmpty() && answer.charAt(1) == ORDERED;
         StringBuilder out = new StringBuilder(sql.length() + session.length() + 32);
         int from = 0;
         boolean locks = false;
         boolean shapesValues = NEUTRALISED.stream().anyMatch(session::contains);
-for (Definition definition : DefinitionText.of(sql, backslashEscapes, shapesValues)) {
+        for (Definition definition : DefinitionText.of(sql, backslashEscapes, shapesValues)) {
             out.append(sql, from, definition.begin());
             from = definition.end();
             String own = sql.substring(definition.begin(), from);
@@ -160,7 +162,9 @@ for (Definition definition : DefinitionText.of(sql, backslashEscapes, shapesValu
                 : sql.substring(0, prepared.end());
         Rewriting rest = rewrite(sql.substring(prepared.end()), backslashEscapes, flags, isTemporary);
         return new Rewriting(
-                first + rest.sql(), inner.takesLocks() || rest.takesLocks(), inner.refusal().or(rest::refusal));
+                first + rest.sql(),
+                inner.takesLocks() || rest.takesLocks(),
+                inner.refusal().or(rest::refusal));
     }
 
     /** Also undoes what the statement sets for itself. */

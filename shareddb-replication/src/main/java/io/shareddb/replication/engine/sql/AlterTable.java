@@ -148,7 +148,10 @@ public record AlterTable(
     /** The type {@code SERIAL} implies {@code AUTO_INCREMENT}; a column may have that name as well. */
     private static boolean isSerial(StatementTokens tokens, int from) {
         int name = from + 1;
-        while (tokens.is(name, "COLUMN") || tokens.is(name, "IF") || tokens.is(name, "NOT") || tokens.is(name, "EXISTS")
+        while (tokens.is(name, "COLUMN")
+                || tokens.is(name, "IF")
+                || tokens.is(name, "NOT")
+                || tokens.is(name, "EXISTS")
                 || tokens.isSymbol(name, '(')) {
             name++;
         }

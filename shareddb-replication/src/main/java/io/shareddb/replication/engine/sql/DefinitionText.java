@@ -1,10 +1,10 @@
 package io.shareddb.replication.engine.sql;
 
-import java.util.stream.IntStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Finds the statements in a text that define tables, databases or accounts. Stateless. */
 public final class DefinitionText {

@@ -39,7 +39,8 @@ public final class DynamicSql {
             }
             int to = endOfSource(tokens, from);
             if (to > from && !isHarmless(tokens, at, from, to, backslashEscapes)) {
-                found.add(new Source(tokens.get(from).begin(), tokens.get(to - 1).end()));
+                found.add(
+                        new Source(tokens.get(from).begin(), tokens.get(to - 1).end()));
             }
             at = to;
         }
@@ -88,6 +89,7 @@ public final class DynamicSql {
 
     private static boolean beginsOtherStatement(StatementTokens tokens, int at) {
         StatementTokens.Token first = tokens.get(tokens.is(at, "CONCAT") ? at + 2 : at);
-        return first.kind() == Kind.STRING && OTHER_STATEMENT.matcher(first.upper()).lookingAt();
+        return first.kind() == Kind.STRING
+                && OTHER_STATEMENT.matcher(first.upper()).lookingAt();
     }
 }

@@ -64,14 +64,16 @@ final class EventStates {
     private static void alter(AdminSession session, Map<String, @Nullable String> event, String change) {
         String name = Quoting.name(AdminSession.text(event, "es")) + "." + Quoting.name(AdminSession.text(event, "en"));
         try {
-            session.executeRaw("ALTER DEFINER=" + Quoting.account(AdminSession.text(event, "d")) + " EVENT " + name + " " + change);
+            session.executeRaw("ALTER DEFINER=" + Quoting.account(AdminSession.text(event, "d")) + " EVENT " + name
+                    + " " + change);
         } catch (SQLException e) { // an event alone must not keep the cluster from writing
             log.warn("cannot {} event {}: error {} {}", change, name, e.getErrorCode(), e.getMessage());
         }
     }
 
     private static Map<String, String> recorded(AdminSession session) {
-        return states(session.rows("SELECT name AS k, value AS s FROM " + GlobalVariables.TABLE + " WHERE name LIKE '" + PREFIX + "%'"));
+        return states(session.rows(
+                "SELECT name AS k, value AS s FROM " + GlobalVariables.TABLE + " WHERE name LIKE '" + PREFIX + "%'"));
     }
 
     private static Map<String, String> states(List<Map<String, @Nullable String>> rows) {

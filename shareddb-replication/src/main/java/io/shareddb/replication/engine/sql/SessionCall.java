@@ -1,11 +1,11 @@
 package io.shareddb.replication.engine.sql;
 
-import java.util.TreeSet;
 import io.shareddb.replication.engine.sql.SqlTokens.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A part of an expression whose value another engine does not know: a variable, who asks, chance. Places are those of

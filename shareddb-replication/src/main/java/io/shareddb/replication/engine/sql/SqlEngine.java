@@ -7,7 +7,6 @@ import io.shareddb.replication.engine.EngineInfo;
 import io.shareddb.replication.engine.SessionDialect;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.SnapshotLoader;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -33,7 +32,7 @@ public abstract class SqlEngine implements Engine {
     private final SessionDialect sessions;
     private final LoadDialect load;
     private final GlobalVariables variables;
-private final EventStates events = new EventStates();
+    private final EventStates events = new EventStates();
     private int looksAtVariables;
 
     /**
@@ -218,7 +217,7 @@ private final EventStates events = new EventStates();
         try (AdminSession session = leadersSession()) {
             if (variables.leads()) {
                 variables.record(session);
-events.record(session);
+                events.record(session);
             } else {
                 variables.adopt(session);
             }
@@ -231,7 +230,7 @@ events.record(session);
     public final void recordVariables() {
         try (AdminSession session = leadersSession()) {
             variables.record(session);
-events.record(session);
+            events.record(session);
         }
     }
 

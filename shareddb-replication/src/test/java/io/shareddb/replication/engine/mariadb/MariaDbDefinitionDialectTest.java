@@ -29,11 +29,11 @@ class MariaDbDefinitionDialectTest {
                 "ALTER TABLE t ALTER c SET DEFAULT (UUID()), MODIFY d CHAR(36) DEFAULT (UUID())",
                 "CREATE TABLE t (c CHAR(36) DEFAULT (UUID()), id INT AUTO_INCREMENT PRIMARY KEY)",
                 "RENAME TABLE a TO b, c TO d",
-"ALTER TABLE t ADD COLUMN serial INT, ADD KEY serial (serial), CHANGE a serial INT",
-"CREATE VIEW v AS SELECT a, prepare p FROM t",
-"CREATE PROCEDURE p(t TEXT) BEGIN SET @s = CONCAT('SELECT * FROM ', t); PREPARE s FROM @s; END",
-"CREATE PROCEDURE p(t TEXT) EXECUTE IMMEDIATE CONCAT('DROP TABLE ', t)",
-"CREATE PROCEDURE p() EXECUTE IMMEDIATE 'ALTER TABLE t ADD c INT'",
+                "ALTER TABLE t ADD COLUMN serial INT, ADD KEY serial (serial), CHANGE a serial INT",
+                "CREATE VIEW v AS SELECT a, prepare p FROM t",
+                "CREATE PROCEDURE p(t TEXT) BEGIN SET @s = CONCAT('SELECT * FROM ', t); PREPARE s FROM @s; END",
+                "CREATE PROCEDURE p(t TEXT) EXECUTE IMMEDIATE CONCAT('DROP TABLE ', t)",
+                "CREATE PROCEDURE p() EXECUTE IMMEDIATE 'ALTER TABLE t ADD c INT'",
                 "CREATE PROCEDURE p() BEGIN ALTER TABLE t ADD c INT; SELECT UUID(); END",
                 "CREATE PROCEDURE p() BEGIN CREATE TEMPORARY TABLE t (v INT); ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY; END"
             })
@@ -82,10 +82,10 @@ class MariaDbDefinitionDialectTest {
     @ValueSource(
             strings = {
                 "CREATE PROCEDURE p() ALTER TABLE t ADD c CHAR(36) DEFAULT (UUID())",
-"CREATE PROCEDURE p() ALTER TABLE t ADD id SERIAL",
-"CREATE PROCEDURE p() ALTER IGNORE TABLE t ADD UNIQUE (v)",
-"BEGIN NOT ATOMIC ALTER TABLE t ADD c CHAR(36) DEFAULT (UUID()); END",
-"IF @a THEN ALTER TABLE t ADD c CHAR(36) DEFAULT (UUID()); END IF",
+                "CREATE PROCEDURE p() ALTER TABLE t ADD id SERIAL",
+                "CREATE PROCEDURE p() ALTER IGNORE TABLE t ADD UNIQUE (v)",
+                "BEGIN NOT ATOMIC ALTER TABLE t ADD c CHAR(36) DEFAULT (UUID()); END",
+                "IF @a THEN ALTER TABLE t ADD c CHAR(36) DEFAULT (UUID()); END IF",
                 "CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO BEGIN ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY; END"
             })
     void whatCannotBeReplacedIsRefused(String sql) {
@@ -93,12 +93,13 @@ class MariaDbDefinitionDialectTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {
-        "CREATE PROCEDURE p(s TEXT) EXECUTE IMMEDIATE s USING 1",
-        "CREATE PROCEDURE p() BEGIN IF @a THEN SET @s = 'SELECT 1'; END IF; PREPARE s FROM @s; END",
-        "IF (SELECT 1) THEN EXECUTE IMMEDIATE @s; END IF",
-        "ALTER TABLE t ADD id SERIAL"
-    })
+    @ValueSource(
+            strings = {
+                "CREATE PROCEDURE p(s TEXT) EXECUTE IMMEDIATE s USING 1",
+                "CREATE PROCEDURE p() BEGIN IF @a THEN SET @s = 'SELECT 1'; END IF; PREPARE s FROM @s; END",
+                "IF (SELECT 1) THEN EXECUTE IMMEDIATE @s; END IF",
+                "ALTER TABLE t ADD id SERIAL"
+            })
     void whatWasRewrittenIsNotRewrittenAgain(String sql) {
         String once = rewrite(sql, USUAL).sql();
         assertThat(once).isNotEqualTo(sql);
@@ -107,7 +108,8 @@ class MariaDbDefinitionDialectTest {
 
     @Test
     void statementsBehindPrepareAreRewrittenToo() {
-        assertThat(rewrite("PREPARE s FROM 'DO 1'; RENAME TABLE own TO b", USUAL).sql())
+        assertThat(rewrite("PREPARE s FROM 'DO 1'; RENAME TABLE own TO b", USUAL)
+                        .sql())
                 .isEqualTo("PREPARE s FROM 'DO 1'; ALTER TABLE own RENAME TO b");
     }
 }
