@@ -69,3 +69,9 @@ HELP 'SELECT';
 SHOW PLUGINS LIKE 'x';
 SHOW PROFILES;
 SHOW INDEX FROM parts;
+-- What a follower's own engine would answer otherwise.
+SELECT @@read_only;
+CREATE TABLE used_up (id INT AUTO_INCREMENT PRIMARY KEY, u INT UNIQUE);
+INSERT IGNORE INTO used_up (u) VALUES (2), (2), (3);
+SELECT AUTO_INCREMENT + 0 FROM information_schema.TABLES WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME = 'used_up';
+DROP TABLE used_up;
