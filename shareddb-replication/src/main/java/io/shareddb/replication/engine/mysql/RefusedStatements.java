@@ -68,8 +68,11 @@ final class RefusedStatements {
             new Variable(
                     "EVENT_SCHEDULER", Set.of("1", "ON"), "events run on the leader only, which the cluster sees to"),
             new Variable("DEFAULT_STORAGE_ENGINE", INNODB, NOT_TOLD),
-            new Variable("REQUIRE_SECURE_TRANSPORT", Set.of("0", "OFF", "FALSE", "DEFAULT"), "it would lock the nodes out of their engines; start them with CLIENT_TLS=require"),
-new Variable("RPL_SEMI_SYNC_*", NONE, "commits wait for a majority; without that they can be lost"),
+            new Variable(
+                    "REQUIRE_SECURE_TRANSPORT",
+                    Set.of("0", "OFF", "FALSE", "DEFAULT"),
+                    "it would lock the nodes out of their engines; start them with CLIENT_TLS=require"),
+            new Variable("RPL_SEMI_SYNC_*", NONE, "commits wait for a majority; without that they can be lost"),
             new Variable(
                     "SESSION_TRACK_GTIDS",
                     Set.of("OWN_GTID"),
@@ -109,7 +112,7 @@ new Variable("RPL_SEMI_SYNC_*", NONE, "commits wait for a majority; without that
             "server",
             "read_only",
             "event_scheduler",
-"secure_transport",
+            "secure_transport",
             "storage_engine",
             "rpl_",
             "slave",

@@ -59,7 +59,7 @@ class MariaDbStatementPolicyTest {
                 "SET server_id=7",
                 "SET GLOBAL read_only=0",
                 "SET GLOBAL event_scheduler=OFF",
-"SET GLOBAL require_secure_transport=ON",
+                "SET GLOBAL require_secure_transport=ON",
                 "SET default_storage_engine=MyISAM",
                 "SET @@session.storage_engine = 'Aria'",
                 "SET STATEMENT default_storage_engine=MEMORY FOR CREATE TABLE t (a INT)",
