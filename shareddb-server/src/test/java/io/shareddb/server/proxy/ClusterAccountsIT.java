@@ -204,8 +204,11 @@ class ClusterAccountsIT {
     void threadsConnectedCountsTheClientsOfAllNodes() throws Exception {
         try (Connection one = TestProxy.connect(cluster.leaderPort(), ROOT, "");
                 Connection other = TestProxy.connect(cluster.followerPort(), ROOT, "")) {
-            TestProxy.eventually(() -> status(one, "SHOW GLOBAL STATUS LIKE 'Threads_connected'") == 2);
-            TestProxy.eventually(() -> status(other, "SHOW STATUS WHERE `variable_name` = 'Threads_connected'") == 2);
+            String listed = "SELECT COUNT(*) AS Value FROM information_schema.processlist";
+            String like = "SHOW GLOBAL STATUS LIKE 'Threads_connected'";
+            String where = "SHOW STATUS WHERE `variable_name` = 'Threads_connected'";
+            TestProxy.eventually(() -> status(one, like) == status(one, listed));
+            TestProxy.eventually(() -> status(other, where) == status(other, listed));
         }
     }
 
