@@ -2,12 +2,14 @@ package io.shareddb.replication.relay;
 
 import static io.shareddb.replication.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.DefinitionDialect.Rewriting;
 import io.shareddb.replication.engine.TestEngine;
 import io.shareddb.replication.engine.TestEngines;
+import io.shareddb.replication.engine.sql.Quoting;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,6 +33,9 @@ import org.slf4j.LoggerFactory;
  */
 class DefinitionIT {
     private static final Logger log = LoggerFactory.getLogger(DefinitionIT.class);
+
+    private static final int CHANGES_OF_A_TABLE = 8;
+    private static final int SYNTAX_ERROR = 1064;
 
     private static final List<String> DEFAULTS = List.of(
             "VARCHAR(99) DEFAULT (UUID())",
@@ -75,9 +81,63 @@ class DefinitionIT {
                 define(fixture, session, "RENAME TABLE own TO renamed, utf8 TO utf8mb4");
                 run(session, "SELECT * FROM renamed");
                 byChance(fixture, session, new Random(seed));
+                atRunTime(fixture, session);
+                rollBackDuringCopy(fixture, leader, session);
+                numberWhileOthersWrite(fixture, leader, session);
             }
             fixture.awaitApplied(follower);
             assertThat(content(follower)).as("seed=%d", seed).isEqualTo(content(leader));
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.shareddb.replication.engine.TestEngines#mariaDb")
+    void everyEngineHasTheRowsOfTheLeaderWhileOthersWrite(TestEngines.Choice choice) throws Exception {
+        long seed = Long.getLong("shareddb.definitions.seed", 1);
+        DefinitionGenerator generator = new DefinitionGenerator(seed);
+        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+            TestEngine leader = fixture.leader();
+            TestEngine follower = fixture.follower();
+            try (Connection session = leader.asClient()) {
+                run(session, "CREATE DATABASE d", "USE d", "CREATE SEQUENCE s");
+                run(session, "SET @v = 5, div_precision_increment = 9, old_mode = ''");
+                for (int i = 0; i < Integer.getInteger("shareddb.definitions.random", 6); i++) {
+                    String table = "t" + i;
+                    List<String> history = new ArrayList<>(List.of(generator.create(table)));
+                    run(session, history.get(0));
+                    try (ConcurrentWriters writers = new ConcurrentWriters(leader, "d." + table)) {
+                        for (int change = 0; change < CHANGES_OF_A_TABLE; change++) {
+                            writers.awaitProgress();
+                            history.add(attempt(fixture, session, generator.alter(table)));
+                        }
+                    }
+                    assertThatCode(() -> fixture.awaitApplied(follower))
+                            .as("seed=%d %s", seed, history)
+                            .doesNotThrowAnyException();
+                    assertThat(withoutCounters(content(follower)))
+                            .as("seed=%d %s", seed, history)
+                            .isEqualTo(withoutCounters(content(leader)));
+                    run(session, "DROP TABLE " + table);
+                }
+            }
+        }
+    }
+
+    /** Ids that were rolled back are used up on the leader alone. */
+    private static List<String> withoutCounters(List<String> content) {
+        return content.stream()
+                .map(line -> line.replaceFirst(" AUTO_INCREMENT=\\d+", ""))
+                .toList();
+    }
+
+    /** Returns the statement, with its error if it has failed. */
+    private static String attempt(ReplicationFixture fixture, Connection session, String sql) {
+        try {
+            define(fixture, session, sql);
+            return sql;
+        } catch (SQLException e) {
+            assertThat(e.getErrorCode()).as("%s: %s", sql, e).isNotIn(0, SYNTAX_ERROR);
+            return sql + " -- " + e.getMessage();
         }
     }
 
@@ -86,6 +146,66 @@ class DefinitionIT {
         run(session, "CREATE TABLE unordered (v VARCHAR(9))", "BEGIN", "INSERT INTO unordered VALUES ('a')");
         run(leader, "INSERT INTO d.unordered VALUES ('b')");
         run(session, "COMMIT");
+    }
+
+    /** Text that is put together at run time gives the same rows, or is refused before anything has happened. */
+    private static void atRunTime(ReplicationFixture fixture, Connection session) throws SQLException {
+        run(session, "CREATE TABLE late (n INT)", "INSERT INTO late VALUES (1), (2)", "SET @t = 'late'");
+        define(fixture, session, "EXECUTE IMMEDIATE CONCAT('ALTER TABLE ', @t, ' ADD u CHAR(36) DEFAULT (UUID())')");
+        define(fixture, session, "CREATE PROCEDURE by_argument(s TEXT) EXECUTE IMMEDIATE s");
+        define(fixture, session, "CREATE PROCEDURE by_variable() BEGIN PREPARE s FROM @s; EXECUTE s; END");
+        for (String call :
+                List.of("CALL by_argument(@s)", "CALL by_variable()", "BEGIN NOT ATOMIC EXECUTE IMMEDIATE @s; END")) {
+            for (String open : List.of(
+                    "alter table late add c char(36) default uuid()",
+                    "/* it's */ ALTER TABLE `late` ADD c DOUBLE COMMENT 'it\\'s' DEFAULT (1 +\nRAND ()) COMMENT ''",
+                    "/*!50000ALTER TABLE late ADD c INT DEFAULT (@v) */",
+                    "ALTER TABLE late ADD c INT DEFAULT NEXT VALUE FOR s",
+                    "ALTER TABLE late ADD c INT AUTO_INCREMENT PRIMARY KEY",
+                    "ALTER TABLE late ADD COLUMN `c` SERIAL",
+                    "ALTER IGNORE TABLE late ADD UNIQUE (n)")) {
+                run(session, "SET @s = " + Quoting.string(open));
+                assertThatThrownBy(() -> define(fixture, session, call), "%s: %s", call, open)
+                        .hasMessageContaining("send it as a statement of its own");
+            }
+            for (String exact : List.of(
+                    "ALTER TABLE late ADD COLUMN serial CHAR(20) DEFAULT 'ä@b' COMMENT 'UUID()', AUTO_INCREMENT = 5",
+                    "UPDATE late SET serial = LEFT('ALTER TABLE t ADD c INT AUTO_INCREMENT', 5)",
+                    "ALTER TABLE late ALTER serial SET DEFAULT (USER())",
+                    "ALTER TABLE late DROP serial")) {
+                run(session, "SET @s = " + Quoting.string(exact));
+                define(fixture, session, call);
+            }
+        }
+    }
+
+    /** Left to itself, the engine would keep the row that is rolled back. */
+    private static void rollBackDuringCopy(ReplicationFixture fixture, TestEngine leader, Connection session)
+            throws SQLException {
+        run(session, "CREATE TABLE parts (n INT PRIMARY KEY) PARTITION BY HASH (n) PARTITIONS 2");
+        run(session, "INSERT INTO parts SELECT seq FROM seq_1_to_20000");
+        String alter = "ALTER TABLE parts FORCE, ALGORITHM = COPY";
+        try (Connection other = leader.asClient()) {
+            CompletableFuture<String> copy = CompletableFuture.supplyAsync(() -> attempt(fixture, session, alter));
+            while (!copy.isDone()) {
+                run(other, "BEGIN", "INSERT IGNORE INTO d.parts VALUES (0)", "ROLLBACK");
+            }
+            assertThat(copy.join()).isEqualTo(alter);
+        }
+        assertThat(leader.value("SELECT MIN(n) FROM d.parts")).isEqualTo("1");
+        run(session, "DROP TABLE parts");
+    }
+
+    private static void numberWhileOthersWrite(ReplicationFixture fixture, TestEngine leader, Connection session)
+            throws SQLException {
+        for (int i = 0; i < 10; i++) {
+            run(session, "CREATE TABLE busy" + i + " (n INT)");
+            try (ConcurrentWriters writers = new ConcurrentWriters(leader, "d.busy" + i)) {
+                writers.awaitProgress();
+                define(fixture, session, "ALTER TABLE busy" + i + " ADD id SERIAL");
+            }
+            run(session, "ALTER TABLE busy" + i + " MODIFY id BIGINT NOT NULL"); // no counter to compare
+        }
     }
 
     private static void byChance(ReplicationFixture fixture, Connection session, Random random) throws SQLException {

@@ -20,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +42,7 @@ final class InFlightCommand implements ResponseStream.Sink {
     private boolean stateChanged;
     private boolean explained; // what changed the state
     private boolean commits;
+    private boolean records; // the OK at hand waits until the cluster has what was set
     private boolean failed;
     private @Nullable Gtid held;
     private boolean resolving;
@@ -172,12 +175,20 @@ final class InFlightCommand implements ResponseStream.Sink {
             session.state().seen(seq);
             session.context().progress().seen(seq);
         }
-        if (backend.route().local()
-                && request.statement().setsGlobals()
-                && !ok.status().has(StatusFlag.MORE_RESULTS)) {
+        Statement statement = request.statement();
+        records = backend.route().local()
+                && (statement.setsGlobals() || statement.changesEvents())
+                && !ok.status().has(StatusFlag.MORE_RESULTS);
+        boolean passes = passesGate(committed, seq);
+        if (passes && records) {
             recordVariables();
             return false;
         }
+        return passes;
+    }
+
+    /** False if the OK has to wait until the log has {@code committed}. */
+    private boolean passesGate(@Nullable String committed, long seq) {
         if (committed == null || backend.route().link() != ConnectionRole.WRITER) {
             return true;
         }
@@ -195,9 +206,12 @@ final class InFlightCommand implements ResponseStream.Sink {
     /** What was set is told to be set when it is so for the cluster, and not before. */
     private void recordVariables() {
         backend.channel().config().setAutoRead(false);
-        session.context().cluster().recordVariables().whenComplete((done, failure) -> backend.channel()
-                .eventLoop()
-                .execute(() -> {
+        session.context()
+                .cluster()
+                .recordVariables()
+                .thenComposeAsync(
+                        recorded -> spreadVariables(), backend.channel().eventLoop())
+                .whenComplete((done, failure) -> backend.channel().eventLoop().execute(() -> {
                     if (session.inFlight() != this) {
                         return; // the client has gone, or the connection has
                     }
@@ -212,6 +226,16 @@ final class InFlightCommand implements ResponseStream.Sink {
                         session.losses().end(this, ConnectionLossHandler.Outcome.UNKNOWN);
                     }
                 }));
+    }
+
+    /** The client's next session may begin on any node. One that lags takes the values later, by itself. */
+    private CompletionStage<Void> spreadVariables() {
+        if (!request.statement().setsGlobals()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long seq = session.context().cluster().history().committedSeq();
+        return OtherNodes.ask(session, "SHOW SHAREDDB VARIABLES " + seq, ProxyStatements.PEER_WAIT)
+                .thenRun(() -> {});
     }
 
     private void noteInsertId(OkPacket ok) {
@@ -298,7 +322,10 @@ final class InFlightCommand implements ResponseStream.Sink {
         if (session.inFlight() != this || resolving) {
             return; // the client has gone, or the connection has
         }
-        if (committed) {
+        if (committed && records) {
+            held = null;
+            recordVariables();
+        } else if (committed) {
             held = null;
             backend.channel().config().setAutoRead(true);
             stream.release();
@@ -334,7 +361,8 @@ final class InFlightCommand implements ResponseStream.Sink {
         if (result != CommitResolution.Result.UNKNOWN) {
             session.context().metrics().resolvedCommits.increment();
         }
-        switch (result) {
+        boolean halfDone = records && result == CommitResolution.Result.COMMITTED;
+        switch (halfDone ? CommitResolution.Result.UNKNOWN : result) {
             case COMMITTED -> {
                 held = null;
                 stream.release();

@@ -10,26 +10,33 @@ import io.shareddb.replication.log.NodeId;
 import io.shareddb.server.access.ClientCapabilities;
 import io.shareddb.server.access.ClientTls;
 import io.shareddb.server.backend.ConnectionRole;
+import io.shareddb.server.cluster.ClusterAccess;
 import io.shareddb.server.cluster.CommittedHistory;
 import io.shareddb.server.error.ProxyErrors;
 import io.shareddb.server.proxy.config.ProxyMetrics;
 import io.shareddb.server.routing.Consistency;
 import io.shareddb.server.routing.ProxyStatement;
 import io.shareddb.server.routing.SessionPin;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Executes what is about the proxy itself. Event loop only. */
 final class ProxyStatements {
+    /** How long a statement waits for what other nodes add to it. */
+    static final Duration PEER_WAIT = Duration.ofSeconds(3);
+
     private static final String CONSISTENCY = "shareddb_consistency";
     private static final String SEQ = "shareddb_seq";
     private static final String MIN_SEQ = "shareddb_min_seq";
     private static final String TRACK_SEQ = "shareddb_track_seq";
     private static final String LAST_ENGINE = "shareddb_last_engine";
+    private static final String SESSIONS = "sessions";
 
     private final ProxySession session;
 
@@ -50,11 +57,18 @@ final class ProxyStatements {
         if (statement instanceof ProxyStatement.Barrier) {
             return session.isPeer() && barrier();
         }
+        if (statement instanceof ProxyStatement.AdoptVariables adopt) {
+            return session.isPeer() && adoptVariables(adopt.seq());
+        }
         if (statement instanceof ProxyStatement.Sessions) {
             return session.isPeer() && sessions();
         }
         if (statement instanceof ProxyStatement.ShowProcessList asked) {
             return !session.isPeer() && showProcessList(text, asked.full());
+        }
+        if (statement instanceof ProxyStatement.ThreadsConnected) {
+            threadsConnected();
+            return true;
         }
         if (statement instanceof ProxyStatement.TlsStatus asked) {
             Rows rows = new Rows();
@@ -169,6 +183,34 @@ final class ProxyStatements {
         return true;
     }
 
+    private boolean adoptVariables(long seq) {
+        ClusterAccess cluster = session.context().cluster();
+        var unused = cluster.history()
+                .whenSeq(seq)
+                .thenCompose(reached -> cluster.adoptVariables(PEER_WAIT))
+                .toCompletableFuture()
+                .orTimeout(PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .whenCompleteAsync(
+                        (done, failure) -> reply(TextResult.of("seq", Long.toString(seq))),
+                        session.channel().eventLoop());
+        return true;
+    }
+
+    /** The clients of all nodes. */
+    private void threadsConnected() {
+        OtherNodes.ask(session, "SHOW SHAREDDB STATUS", PEER_WAIT).thenAccept(status -> {
+            long elsewhere = status.stream()
+                    .filter(row -> SESSIONS.equals(row.text(0)))
+                    .mapToLong(row -> Long.parseLong(String.valueOf(row.text(1))))
+                    .sum();
+            Rows rows = new Rows();
+            rows.add(
+                    "Threads_connected",
+                    elsewhere + session.context().sessions().clients());
+            reply(rows.result());
+        });
+    }
+
     private boolean sessions() {
         List<ColumnDefinition> columns = Collections.nCopies(ProcessEntry.COLUMNS, ColumnDefinition.text("session"));
         new ProcessList(session, "")
@@ -210,7 +252,7 @@ final class ProxyStatements {
         rows.add("session_tls", ClientTls.describe(session.channel(), false));
         rows.add("session_compression", ClientCapabilities.compressionName(session.capabilities()));
         ProxyMetrics.Counters counters = context.metrics().counters();
-        rows.add("sessions", context.sessions().clients());
+        rows.add(SESSIONS, context.sessions().clients());
         rows.add("denied_logins", counters.deniedLogins());
         rows.add("refused_connections", counters.refused());
         rows.add("unauthenticated", context.sessions().unauthenticated());

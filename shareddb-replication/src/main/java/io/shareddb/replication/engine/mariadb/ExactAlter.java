@@ -30,6 +30,9 @@ import java.util.stream.Collectors;
  * keeps triggers and is seen by others at once.
  */
 final class ExactAlter {
+    /** Of every text that this class writes. */
+    static final String BEGINNING = "BEGIN NOT ATOMIC DECLARE shareddb_key,";
+
     private static final Pattern SEQUENCE_NAME =
             Pattern.compile("(?is)(?:NEXTVAL\\s*\\(|NEXT\\s+VALUE\\s+FOR\\s)\\s*(.*?)\\s*\\)?");
     private static final String FILL_RECIPE =
@@ -94,8 +97,7 @@ final class ExactAlter {
     String text() {
         boolean varies = columns().stream().anyMatch(NewColumn::variesByRow);
         boolean copies = alter.numbersRows() || varies;
-        out.append(
-                "BEGIN NOT ATOMIC DECLARE shareddb_key, shareddb_column, shareddb_columns, shareddb_counter LONGTEXT; ");
+        out.append(BEGINNING).append(" shareddb_column, shareddb_columns, shareddb_counter LONGTEXT; ");
         for (int i = 0; i < columns().size(); i++) {
             out.append("DECLARE shareddb_new_").append(i).append(" INT DEFAULT 1; ");
         }
@@ -110,6 +112,9 @@ final class ExactAlter {
         if (alter.numbersRows()) {
             findKey();
             out.append("IF shareddb_key IS NULL THEN ");
+            out.append("IF ").append(usesSequence()).append(" THEN ");
+            refuse(ORDER_RECIPE);
+            out.append("END IF; ");
             sendRows("", ORDER_RECIPE);
             out.append("END IF; ");
         }
@@ -122,12 +127,10 @@ final class ExactAlter {
             refuseUnlessSendable("", FILL_RECIPE);
             out.append("END IF; ");
         }
-        out.append("IF EXISTS (SELECT 1 FROM information_schema.columns WHERE ")
-                .append(place)
-                .append(" AND column_default LIKE '%nextval(%') THEN "); // MariaDB cannot alter such a table under a
-        // lock
+        out.append("IF ").append(usesSequence()).append(" THEN ");
         execute(literal("UNLOCK TABLES"));
-        out.append("ELSE ");
+        // Rows that were sent are locked still. Locking again would let writers in, whose order differs by engine.
+        out.append(alter.numbersRows() ? "ELSEIF shareddb_key IS NOT NULL THEN " : "ELSE ");
         execute(literal("LOCK TABLES " + alter.table() + " WRITE"));
         out.append("END IF; ");
         lookForColumns();
@@ -139,6 +142,12 @@ final class ExactAlter {
         }
         execute(literal("UNLOCK TABLES"));
         return out.append("END IF; END").toString();
+    }
+
+    /** MariaDB cannot alter such a table under a lock. */
+    private String usesSequence() {
+        return "EXISTS (SELECT 1 FROM information_schema.columns WHERE " + place
+                + " AND column_default LIKE '%nextval(%')";
     }
 
     private long sequenceCalls() {

@@ -56,6 +56,10 @@ final class RefusedStatements {
                     "EVENT_SCHEDULER", Set.of("1", "ON"), "events run on the leader only, which the cluster sees to"),
             new Variable("DEFAULT_STORAGE_ENGINE", INNODB, NOT_TOLD),
             new Variable("STORAGE_ENGINE", INNODB, NOT_TOLD),
+            new Variable(
+                    "REQUIRE_SECURE_TRANSPORT",
+                    Set.of("0", "OFF", "FALSE", "DEFAULT"),
+                    "it would lock the nodes out of their engines; start them with CLIENT_TLS=require"),
             new Variable("RPL_SEMI_SYNC_*", NONE, "commits wait for a majority; without that they can be lost"),
             new Variable("SLAVE_*", NONE, MANAGED),
             new Variable("REPLICA_*", NONE, MANAGED),
@@ -94,6 +98,7 @@ final class RefusedStatements {
             "read_only",
             "event_scheduler",
             "storage_engine",
+            "secure_transport",
             "rpl_semi",
             "slave",
             "replica",
