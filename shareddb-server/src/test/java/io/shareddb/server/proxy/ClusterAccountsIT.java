@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.server.endtoend.EngineChoice;
+import io.shareddb.server.endtoend.Poll;
 import io.shareddb.server.layout.NodeLayout;
 import io.shareddb.server.layout.PasswordInbox;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -288,5 +292,60 @@ class ClusterAccountsIT {
         dump.add("/*!40000 ALTER TABLE `" + table + "` ENABLE KEYS */");
         dump.add("UNLOCK TABLES");
         return dump;
+    }
+
+    /** Waits until the engine of each node gives {@code expected} for {@code sql}. */
+    private static void awaitOnEngines(String sql, String expected) throws IOException {
+        for (int node = 0; node < cluster.ports().size(); node++) {
+            int port = Integer.parseInt(Files.readString(new NodeLayout(nodes.resolve("node" + node)).enginePort())
+                    .strip());
+            Poll.until(sql + " gives " + expected + " on node" + node, Duration.ofMinutes(1), () -> {
+                try (Connection connection = TestProxy.connect(port, ROOT, "");
+                        Statement statement = connection.createStatement();
+                        ResultSet rows = statement.executeQuery(sql)) {
+                    return rows.next() && expected.equals(rows.getString(1));
+                }
+            });
+        }
+    }
+
+    @Test
+    void aRoleForTheCurrentUserGoesToTheSameAccountOnEveryEngine() throws Exception {
+        String holders = mySql
+                ? "SELECT IFNULL(GROUP_CONCAT(TO_USER), '-') FROM mysql.role_edges WHERE FROM_USER = 'importer'"
+                : "SELECT IFNULL(GROUP_CONCAT(User), '-') FROM mysql.roles_mapping"
+                        + " WHERE Role = 'importer' AND User <> 'admin'";
+        execute(cluster.leaderPort(), ADMIN, "CREATE ROLE importer", "GRANT importer TO root@'%' WITH ADMIN OPTION");
+        execute(
+                cluster.followerPort(),
+                ROOT,
+                "SET sql_mode = ''",
+                "GRANT importer TO CURRENT_USER()",
+                "CREATE ROLE marker");
+        awaitOnEngines("SELECT GROUP_CONCAT(User) FROM mysql.user WHERE User IN ('', 'marker')", "marker");
+        awaitOnEngines(holders, "root");
+
+        execute(cluster.leaderPort(), ROOT, "REVOKE importer FROM CURRENT_USER");
+        awaitOnEngines(holders, "-");
+        execute(cluster.leaderPort(), ROOT, "DROP ROLE importer, marker");
+    }
+
+    /** As the dump of a cluster does, which has them with the password of one node. */
+    @Test
+    void operatorsRestoreTheirAccountsWhenTheseGetOtherContent() throws Exception {
+        String table = mySql ? "mysql.user" : "mysql.global_priv";
+        String limit = mySql ? "max_questions = 999999" : "Priv = JSON_SET(Priv, '$.max_questions', 999999)";
+        execute(
+                cluster.leaderPort(),
+                ROOT,
+                "UPDATE " + table + " SET " + limit + " WHERE User LIKE 'shareddb%'",
+                "FLUSH PRIVILEGES",
+                "CREATE DATABASE flushed");
+
+        awaitOnEngines("SHOW DATABASES LIKE 'flushed'", "flushed");
+        awaitOnEngines(
+                "SELECT COUNT(*) FROM mysql.user WHERE User LIKE 'shareddb%' AND max_questions = 0"
+                        + " AND Super_priv = 'Y'",
+                "2");
     }
 }

@@ -6,6 +6,7 @@ import io.shareddb.replication.engine.sql.AlterTable;
 import io.shareddb.replication.engine.sql.DefinitionText;
 import io.shareddb.replication.engine.sql.DefinitionText.Definition;
 import io.shareddb.replication.engine.sql.DefinitionText.Prepared;
+import io.shareddb.replication.engine.sql.RoleGrants;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -65,7 +66,7 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
 
     @Override
     public boolean concerns(CharSequence sql) {
-        return DefinitionText.mayDefine(sql);
+        return DefinitionText.mayDefine(sql) || RoleGrants.mayBeIn(sql);
     }
 
     @Override
@@ -116,8 +117,9 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
         }
         boolean utf8Mb4 = !answer.isEmpty() && answer.charAt(0) == UTF8_IS_UTF8MB4;
         String session = answer.isEmpty() ? "" : answer.substring(FLAGS);
+        String named = RoleGrants.withNames(text, backslashEscapes, part -> ExactAlter.literal(part, backslashEscapes));
         String sql = DynamicSqlGuard.addTo(
-                utf8Mb4 ? DefinitionText.withUtf8Mb4(text, backslashEscapes) : text, backslashEscapes);
+                utf8Mb4 ? DefinitionText.withUtf8Mb4(named, backslashEscapes) : named, backslashEscapes);
         boolean ordered = !answer.isEmpty() && answer.charAt(1) == ORDERED;
         StringBuilder out = new StringBuilder(sql.length() + session.length() + 32);
         int from = 0;
