@@ -53,13 +53,9 @@ public final class DataEndpoints implements EndpointGroup {
                         reading((session, request) ->
                                 Response.json(table(session, request).withForeignKeys(session.connection())))),
                 Endpoint.of("GET", TABLE + "/rows", Scope.READ, reading(DataEndpoints::rows)),
-                Endpoint.of(
-                        "POST",
-                        TABLE + "/rows",
-                        Scope.WRITE,
-                        writing((session, request) -> Response.json(
-                                201,
-                                new RowChanges(session, table(session, request)).insert(object(request, "values"))))),
+                Endpoint.of("POST", TABLE + "/rows", Scope.WRITE, writing((session, request) -> new RowChanges(
+                                session, table(session, request), request.dryRun())
+                        .insert(object(request, "values")))),
                 Endpoint.of("PATCH", ROW, Scope.WRITE, writing(DataEndpoints::update)),
                 Endpoint.of("DELETE", ROW, Scope.WRITE, writing(DataEndpoints::delete)),
                 Endpoint.of("POST", "/v1/query", Scope.READ, this::query));
@@ -157,13 +153,13 @@ public final class DataEndpoints implements EndpointGroup {
     private static Response update(SqlSession session, Request request) throws SQLException, IOException {
         JsonNode body = Values.read(request.body());
         TableStructure table = table(session, request);
-        return new RowChanges(session, table)
+        return new RowChanges(session, table, request.dryRun())
                 .update(RowKey.of(table, request.encodedPath("row")), object(body, "values"), object(body, "expected"));
     }
 
     private static Response delete(SqlSession session, Request request) throws SQLException, IOException {
         TableStructure table = table(session, request);
-        return new RowChanges(session, table).delete(RowKey.of(table, request.encodedPath("row")));
+        return new RowChanges(session, table, request.dryRun()).delete(RowKey.of(table, request.encodedPath("row")));
     }
 
     private Response query(Request request) throws IOException {

@@ -2,6 +2,7 @@ package io.shareddb.api.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.shareddb.api.endpoint.Preview;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.api.http.Problem;
@@ -28,8 +29,14 @@ final class RowChanges {
 
     private final SqlSession session;
     private final TableStructure table;
+    private final boolean dryRun;
 
-    RowChanges(SqlSession session, TableStructure table) {
+    /**
+     * @param dryRun checks columns, key and expected values, and executes no change: triggers and tables without
+     *     transactions would keep some of it
+     */
+    RowChanges(SqlSession session, TableStructure table, boolean dryRun) {
+        this.dryRun = dryRun;
         this.session = session;
         this.table = table;
     }
@@ -59,8 +66,11 @@ final class RowChanges {
         return index;
     }
 
-    Inserted insert(JsonNode values) throws SQLException {
+    Response insert(JsonNode values) throws SQLException {
         List<TableStructure.Field> columns = columns(values);
+        if (dryRun) {
+            return preview("inserted");
+        }
         String sql = "INSERT INTO " + table.sqlName() + " ("
                 + columns.stream().map(column -> Sql.name(column.name())).collect(Collectors.joining(", "))
                 + ") VALUES ("
@@ -76,7 +86,12 @@ final class RowChanges {
                 }
             }
         }
-        return new Inserted(session.origin().seq(), id);
+        return Response.json(201, new Inserted(session.origin().seq(), id));
+    }
+
+    private Response preview(String effect) {
+        return Preview.allowing(
+                "One row of " + table.sqlName() + " is " + effect + ", if rights and constraints allow it.");
     }
 
     /**
@@ -92,7 +107,7 @@ final class RowChanges {
         }
         String sets =
                 columns.stream().map(column -> Sql.name(column.name()) + " = ?").collect(Collectors.joining(", "));
-        return change(key, expected, connection -> {
+        return change("changed", key, expected, connection -> {
             try (PreparedStatement statement = connection.prepareStatement(
                     "UPDATE " + table.sqlName() + " SET " + sets + " WHERE " + key.condition())) {
                 key.bind(statement, bind(statement, columns, values));
@@ -103,7 +118,7 @@ final class RowChanges {
 
     /** Removes a row. */
     Response delete(RowKey key) throws SQLException, IOException {
-        return change(key, ClusterJson.mapper().createObjectNode(), connection -> {
+        return change("deleted", key, ClusterJson.mapper().createObjectNode(), connection -> {
             try (PreparedStatement statement =
                     connection.prepareStatement("DELETE FROM " + table.sqlName() + " WHERE " + key.condition())) {
                 key.bind(statement, 1);
@@ -117,7 +132,8 @@ final class RowChanges {
     }
 
     /** The row stays locked between the look and the change. */
-    private Response change(RowKey key, JsonNode expected, Change change) throws SQLException, IOException {
+    private Response change(String effect, RowKey key, JsonNode expected, Change change)
+            throws SQLException, IOException {
         Connection connection = session.connection();
         connection.setAutoCommit(false);
         ObjectNode current = lock(key, columns(expected));
@@ -130,6 +146,10 @@ final class RowChanges {
         if (!others.isEmpty()) {
             connection.rollback();
             return conflict(others, current);
+        }
+        if (dryRun) {
+            connection.rollback();
+            return preview(effect);
         }
         change.execute(connection);
         connection.commit();

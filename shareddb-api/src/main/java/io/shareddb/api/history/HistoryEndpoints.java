@@ -24,6 +24,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +36,13 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryEndpoints implements EndpointGroup {
     private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
     private static final int BUCKETS = 120;
+    private static final int WAIT_SECONDS = 15;
     private static final int PAGE_BYTES = 2 << 20;
 
     private final Supplier<Optional<TransactionHistory>> history;
     private final SqlConnections connections;
     private final Clock clock;
+    private final Semaphore readers = new Semaphore(2, true);
 
     /**
      * Of this node's history.
@@ -70,15 +74,29 @@ public final class HistoryEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/transactions", Scope.OPERATE, this::list),
-                Endpoint.of("GET", "/v1/transactions/histogram", Scope.OPERATE, this::chart),
-                Endpoint.of("GET", "/v1/transactions/{seq}", Scope.OPERATE, this::one),
-                Endpoint.of("POST", "/v1/transactions/{seq}/revert", Scope.OPERATE, this::revert));
+                Endpoint.of("GET", "/v1/transactions", Scope.OPERATE, limited(this::list)),
+                Endpoint.of("GET", "/v1/transactions/histogram", Scope.OPERATE, limited(this::chart)),
+                Endpoint.of("GET", "/v1/transactions/{seq}", Scope.OPERATE, limited(this::one)),
+                Endpoint.of("POST", "/v1/transactions/{seq}/revert", Scope.OPERATE, limited(this::revert)));
     }
 
     @Override
     public String document() {
         return "history";
+    }
+
+    /** Decoded rows take much of a small heap, so only two requests read at a time. */
+    private Endpoint.Handler limited(Endpoint.Handler handler) {
+        return request -> {
+            if (!readers.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)) {
+                throw new ProblemException(Problem.busy("other requests read the history; try again"));
+            }
+            try {
+                return handler.handle(request);
+            } finally {
+                readers.release();
+            }
+        };
     }
 
     private TransactionHistory history() {

@@ -253,6 +253,10 @@ class ApiAccessIT {
         json(leader, "PUT", "/v1/secrets/dry?dryRun=true", "{\"value\":\"other\"}", ROOT);
         json(leader, "DELETE", "/v1/secrets/dry?dryRun=true", "", ROOT);
         json(leader, "POST", "/v1/tokens?dryRun=true", "{\"name\":\"never made\"}", ROOT);
+        String rows = "/v1/databases/dry/tables/t/rows";
+        json(leader, "POST", rows + "?dryRun=true", "{\"values\":{\"id\":2}}", ROOT);
+        json(leader, "PATCH", rows + "/1?dryRun=true", "{\"values\":{\"id\":3}}", ROOT);
+        json(leader, "DELETE", rows + "/1?dryRun=true", "", ROOT);
         for (String option : List.of("dryrun=true", "dry_run=true", "dryRun", "dryRun=1")) {
             assertThat(send(leader, "DELETE", "/v1/secrets/dry?" + option, "", ROOT)
                             .statusCode())
@@ -266,7 +270,7 @@ class ApiAccessIT {
                         .statusCode())
                 .isEqualTo(400);
 
-        assertThat(count("dry.t")).isEqualTo("1");
+        assertThat(json(leader, "GET", rows, "", ROOT).path("rows")).hasToString("[[1]]");
         assertThat(send(leader, "GET", "/v1/secrets/dry", "", ROOT).body()).contains("kept");
         assertThat(send(leader, "GET", "/v1/tokens", "", ROOT).body()).doesNotContain("never made");
     }

@@ -179,7 +179,7 @@ class WebUiIT {
         browser.page().keyboard().type("Utrecht");
         browser.page().keyboard().press("Enter");
         button("Save").click();
-        browser.page().getByText("Saved as transaction").waitFor();
+        browser.page().getByText("Saved as of transaction").waitFor();
         for (int node : Cluster.nodes()) {
             try (Connection connection = cluster.connect(node, "shop");
                     Statement statement = connection.createStatement()) {
@@ -304,7 +304,7 @@ class WebUiIT {
         body.fill("short");
         confirm("Keep");
         button("Save").click();
-        awaitText("Saved as transaction");
+        awaitText("Saved as of transaction");
         cell("short").waitFor();
     }
 

@@ -5,7 +5,6 @@ paths:
       operationId: getDatabases
       responses:
         "200": {description: By name, content: {application/json: {schema: {$ref: "#/components/schemas/Databases"}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/databases/{database}/tables/{table}:
     get:
       summary: What a table is made of
@@ -13,7 +12,6 @@ paths:
       parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}]
       responses:
         "200": {description: Its structure, content: {application/json: {schema: {$ref: "#/components/schemas/TableStructure"}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/databases/{database}/tables/{table}/rows:
     get:
       summary: Rows of a table
@@ -32,22 +30,21 @@ paths:
         - {name: filter, in: query, description: "column:operator:value with eq, ne, gt, ge, lt, le, contains, starts, null or notnull.", schema: {type: string}, example: "city:eq:Lyon"}
       responses:
         "200": {description: One page, content: {application/json: {schema: {$ref: "#/components/schemas/RowPage"}}}}
-        default: {$ref: "#/components/responses/Problem"}
     post:
       summary: Inserts a row
       operationId: insertRow
-      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/IdempotencyKey"}]
+      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         required: true
         content: {application/json: {schema: {type: object, properties: {values: {$ref: "#/components/schemas/RowValues"}}}}}
       responses:
+        "200": {$ref: "#/components/responses/Previewed"}
         "201": {description: Committed, content: {application/json: {schema: {$ref: "#/components/schemas/InsertedRow"}}}}
-        default: {$ref: "#/components/responses/Problem"}
   /v1/databases/{database}/tables/{table}/rows/{row}:
     patch:
       summary: Changes a row
       operationId: updateRow
-      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Row"}]
+      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Row"}, {$ref: "#/components/parameters/DryRun"}]
       requestBody:
         required: true
         content:
@@ -59,18 +56,16 @@ paths:
                 values: {$ref: "#/components/schemas/RowValues"}
                 expected: {$ref: "#/components/schemas/RowValues"}
       responses:
-        "200": {description: Committed, content: {application/json: {schema: {$ref: "#/components/schemas/ChangedRow"}}}}
+        "200": {$ref: "#/components/responses/RowChanged"}
         "409":
-          description: The row has other values than "expected" by now
+          description: The row has other values than "expected" by now, or a constraint stands against the change
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/RowConflict"}}}
-        default: {$ref: "#/components/responses/Problem"}
     delete:
       summary: Deletes a row
       operationId: deleteRow
-      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Row"}]
+      parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Row"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
-        "200": {description: Committed, content: {application/json: {schema: {$ref: "#/components/schemas/ChangedRow"}}}}
-        default: {$ref: "#/components/responses/Problem"}
+        "200": {$ref: "#/components/responses/RowChanged"}
   /v1/query:
     post:
       summary: Executes one statement
@@ -92,8 +87,13 @@ paths:
             application/json: {schema: {$ref: "#/components/schemas/QueryResult"}}
             application/x-ndjson: {schema: {type: string}}
             text/csv: {schema: {type: string}}
-        default: {$ref: "#/components/responses/Problem"}
 components:
+  responses:
+    RowChanged:
+      description: Committed; for a dry run, what would happen
+      content:
+        application/json:
+          schema: {anyOf: [{$ref: "#/components/schemas/ChangedRow"}, {$ref: "#/components/schemas/Preview"}]}
   parameters:
     Database: {name: database, in: path, required: true, schema: {type: string}}
     Table: {name: table, in: path, required: true, schema: {type: string}}
@@ -201,7 +201,7 @@ components:
       properties: {seq: {$ref: "#/components/schemas/Seq"}}
     RowConflict:
       type: object
-      required: [type, status, code, title, detail, current]
+      required: [type, status, code, title, detail]
       properties:
         type: {type: string}
         status: {type: integer}

@@ -159,7 +159,7 @@ function Rows({ db, name, structure, query, onRequest }) {
       const { seq } = await send(request);
       await api.reload(); // or the old values would show for a moment
       discard();
-      notify(html`Saved as transaction <${Seq} value=${seq} />`);
+      notify(html`Saved as of transaction <${Seq} value=${seq} />`);
     } catch (problem) {
       setError(problem);
     }
