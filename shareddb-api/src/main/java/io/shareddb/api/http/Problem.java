@@ -83,6 +83,7 @@ public record Problem(
         return new Problem(413, "too-large", "Too large", detail);
     }
 
+    /** Only for a request of which nothing has run: it may be repeated with the same idempotency key. */
     public static Problem busy(String detail) {
         return new Problem(503, "busy", "Busy", detail);
     }

@@ -101,7 +101,7 @@ final class LargeRowGuard extends InputStream {
             throw new InterruptedIOException("this node stops");
         }
         if (!hasTurn) {
-            throw refusal(Problem.busy("other requests have read large rows for " + PATIENCE_SECONDS + " s"));
+            throw refusal(Problem.unavailable("other requests have read large rows for " + PATIENCE_SECONDS + " s"));
         }
     }
 
