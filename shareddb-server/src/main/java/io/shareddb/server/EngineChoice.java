@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -148,7 +149,15 @@ final class EngineChoice {
                         account(),
                         connections)
                 .withBufferPoolMegabytes(config.engine().memoryMegabytes())
-                .withOptions(tls(binaries)));
+                .withOptions(options(binaries)));
+    }
+
+    /** The engine runs as the operator's user, so without a bound an account with FILE could read the cluster's secret. */
+    private List<String> options(EngineBinaries binaries) throws IOException {
+        List<String> options = new ArrayList<>(tls(binaries));
+        options.add(
+                "--secure-file-priv=" + Files.createDirectories(layout.files()).toAbsolutePath());
+        return options;
     }
 
     /**

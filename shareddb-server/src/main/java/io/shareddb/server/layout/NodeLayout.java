@@ -9,6 +9,7 @@ import java.nio.file.Path;
  * data/          the engine's data
  * log/           the replicated log's segments
  * archive/       the committed history's indexes
+ * files/         the only place where SQL may read and write files (secure_file_priv)
  * former/        log and indexes that were given up, until their successors are whole
  * operator.pid   the operator's process id, locked while it runs
  * engine.pid     the engine's process id
@@ -40,6 +41,10 @@ public record NodeLayout(Path directory) {
 
     public Path archive() {
         return directory.resolve("archive");
+    }
+
+    public Path files() {
+        return directory.resolve("files");
     }
 
     public Path former() {

@@ -1,6 +1,7 @@
 package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -418,5 +419,16 @@ class ApiAccessIT {
         assertThat(send(leader, "GET", "/v1/tokens", "", ROOT).body())
                 .contains("present")
                 .doesNotContain("revoked");
+    }
+
+    @Test
+    void rootCannotReadTheClustersSecretThroughSql() throws Exception {
+        sql("CREATE DATABASE stolen", "CREATE TABLE stolen.t (line VARCHAR(100) PRIMARY KEY)");
+        assertThatThrownBy(() -> sql("LOAD DATA INFILE '" + cluster.secretFile() + "' INTO TABLE stolen.t"))
+                .hasMessageContaining("secure-file-priv");
+
+        Path allowed = Files.writeString(cluster.layout(leader).files().resolve("rows.txt"), "a row\n");
+        sql("LOAD DATA INFILE '" + allowed + "' INTO TABLE stolen.t");
+        assertThat(count("stolen.t")).isEqualTo("1");
     }
 }
