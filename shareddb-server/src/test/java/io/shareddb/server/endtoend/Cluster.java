@@ -32,9 +32,6 @@ final class Cluster implements AutoCloseable {
     private static final Duration READY = Duration.ofMinutes(3);
     private static final Duration STOPPED = Duration.ofMinutes(1);
 
-    /** The optimizing compiler takes half of the processor time of a young operator. The chaos test runs with it. */
-    private static final Map<String, String> QUICK_COMPILER = Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
-
     private final HttpClient http = HttpClient.newBuilder()
             .connectTimeout(Duration.ofSeconds(2))
             .version(HttpClient.Version.HTTP_1_1)
@@ -81,7 +78,7 @@ final class Cluster implements AutoCloseable {
     }
 
     private Process launch() throws IOException {
-        return Launcher.start(output(), QUICK_COMPILER, options());
+        return Launcher.start(output(), Map.of(), options());
     }
 
     /** The arguments of {@code up}. */

@@ -29,6 +29,9 @@ final class LateNode implements AutoCloseable {
 
     private static final int API = 2;
 
+    /** One for all polls: each client keeps its connection, and a node takes a limited number. */
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
     private final String name;
     private final Path directory;
     private final Map<String, String> environment = new HashMap<>();
@@ -154,9 +157,8 @@ final class LateNode implements AutoCloseable {
                     .build();
             JsonNode view = JsonMapper.builder()
                     .build()
-                    .readTree(
-                            LocalClient.send(HttpClient.newHttpClient(), request, HttpResponse.BodyHandlers.ofString())
-                                    .body());
+                    .readTree(LocalClient.send(HTTP, request, HttpResponse.BodyHandlers.ofString())
+                            .body());
             for (JsonNode node : view.path("nodes")) {
                 if (node.path("name").asText().equals(name)) {
                     return node;
