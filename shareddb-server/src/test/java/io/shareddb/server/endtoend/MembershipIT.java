@@ -210,7 +210,9 @@ class MembershipIT {
             }
         }
         Path data = directory.resolve("node4");
-        try (LateNode fourth = LateNode.start(cluster, "node4", data, engine.environment())) {
+        Map<String, String> environment = new HashMap<>(engine.environment());
+        environment.put("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4"); // as operators have it; else TLS carries 5 MB/s
+        try (LateNode fourth = LateNode.start(cluster, "node4", data, environment)) {
             awaitFollowing(fourth, true);
             assertThat(fourth.layout().log())
                     .isDirectoryNotContaining(file -> file.endsWith("00000000000000000001.segment"));
