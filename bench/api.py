@@ -23,7 +23,7 @@ import threading
 from large import SCHEMA, connect, start, stop
 from reseed import PASSWORD, UI, ask, say
 
-POLLERS, STREAMS, WARM_UP_SECONDS = 10, 50, 60
+POLLERS, STREAMS, WARM_UP_SECONDS = 10, 50, 150
 PATHS = ["/v1/cluster", "/v1/sessions", "/v1/statements", "/v1/operations", "/metrics"]
 LOGIN = {"Authorization": "Basic " + base64.b64encode(f"root:{PASSWORD}".encode()).decode()}
 
