@@ -17,6 +17,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
 
@@ -54,7 +55,8 @@ final class ProxyEngine implements AutoCloseable {
                         port,
                         CLIENT,
                         ProxyEngine::connections)
-                .withBufferPoolMegabytes(32));
+                .withBufferPoolMegabytes(32)
+                .withOptions(List.of("--secure-file-priv=" + directory.toAbsolutePath())));
         ProxyEngine engine = new ProxyEngine(process, port);
         try {
             process.start();
