@@ -213,10 +213,6 @@ class MembershipIT {
         Map<String, String> environment = new HashMap<>(engine.environment());
         environment.put("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4"); // as operators have it; else TLS carries 5 MB/s
         try (LateNode fourth = LateNode.start(cluster, "node4", data, environment)) {
-            Poll.until(
-                    () -> "it has its copy of 300 MB; " + quietly(fourth),
-                    Duration.ofMinutes(4),
-                    () -> fourth.own().path("state").asText().equals("FOLLOWING"));
             awaitFollowing(fourth, true);
             assertThat(fourth.layout().log())
                     .isDirectoryNotContaining(file -> file.endsWith("00000000000000000001.segment"));
