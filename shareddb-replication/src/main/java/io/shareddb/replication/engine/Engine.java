@@ -101,6 +101,9 @@ public interface Engine {
      */
     void syncCommits(boolean each);
 
+    /** Tells an engine without a binlog which position the dump has that it was loaded with, before {@link #follow}. */
+    default void assumePosition(EnginePosition position) {}
+
     /** Takes a consistent copy while the engine works. */
     SnapshotSource snapshotSource();
 

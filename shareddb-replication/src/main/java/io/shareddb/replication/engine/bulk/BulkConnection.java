@@ -11,24 +11,29 @@ import io.shareddb.protocol.handshake.ClientSession;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.LocalFileRequest;
 import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
+import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A blocking connection of the operator's account. Values pass through in pieces in both directions, so that a row of a
+ * A blocking connection. Values pass through in pieces in both directions, so that a row of a
  * gigabyte needs no more memory than a short one. One thread, but for {@link #abort}.
  */
 public final class BulkConnection implements AutoCloseable {
@@ -41,10 +46,16 @@ public final class BulkConnection implements AutoCloseable {
     private static final int SILENCE_MILLIS = 12 * 3_600_000;
 
     private static final int QUERY = 3;
+    private static final int HEADER_BYTES = 4;
+    private static final int MAX_PACKET = 0xffffff;
     private static final int PIECE = 128 << 10;
     private static final Capabilities WANTED = ClientLoginConfig.DEFAULT_CAPABILITIES
             .with(Capability.LOCAL_FILES)
-            .without(Capability.DEPRECATE_EOF, Capability.SESSION_TRACK, Capability.MULTI_RESULTS);
+            .without(
+                    Capability.DEPRECATE_EOF,
+                    Capability.SESSION_TRACK,
+                    Capability.MULTI_RESULTS,
+                    Capability.MULTI_STATEMENTS);
 
     private final Socket socket;
     private final InputStream in;
@@ -65,15 +76,21 @@ public final class BulkConnection implements AutoCloseable {
      * @throws EngineException if the engine refuses us
      */
     public static BulkConnection open(EngineAccess access) throws IOException {
+        return open(new InetSocketAddress(access.host(), access.port()), access.account(), Map.of());
+    }
+
+    /** The same for any server and account, with connection attributes. */
+    public static BulkConnection open(InetSocketAddress server, Credentials account, Map<String, String> attributes)
+            throws IOException {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
             socket.setKeepAlive(true);
-            socket.connect(new InetSocketAddress(access.host(), access.port()), TIMEOUT_MILLIS);
+            socket.connect(server, TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
             BulkConnection connection = new BulkConnection(socket);
-            connection.login(ClientLoginConfig.of(
-                            access.account().user(), access.account().password())
+            connection.login(ClientLoginConfig.of(account.user(), account.password())
+                    .withAttributes(attributes)
                     .withCapabilities(WANTED)
                     .withRequestPublicKey(true)); // as the driver's connections do
             socket.setSoTimeout(SILENCE_MILLIS);
@@ -122,6 +139,23 @@ public final class BulkConnection implements AutoCloseable {
         ok(sql);
     }
 
+    /**
+     * Runs a statement of any length, and drops the rows that it may give.
+     *
+     * @param sql has {@code length} bytes; stays the caller's
+     * @param name stands for it in messages
+     * @return empty if it gave rows
+     */
+    public Optional<OkPacket> execute(InputStream sql, long length, String name) throws IOException {
+        send(sql, length);
+        payloads.next();
+        if (payloads.first() == OkPacket.HEADER || payloads.first() == ErrPacket.HEADER) {
+            return Optional.of(ok(name));
+        }
+        new Cursor(name).drainTo(RowSink.NOWHERE);
+        return Optional.empty();
+    }
+
     /** Rows of text, all of them; for short answers. */
     public List<List<@Nullable String>> rows(String sql) throws IOException {
         TextRows rows = new TextRows();
@@ -131,17 +165,35 @@ public final class BulkConnection implements AutoCloseable {
 
     /** Runs a query and tells its rows as they come. */
     public void read(String sql, RowSink sink) throws IOException {
+        query(sql).drainTo(sink);
+    }
+
+    /** Runs a query. All of its rows must be read before the next statement. */
+    public Cursor query(String sql) throws IOException {
         send(sql);
         payloads.next();
         if (payloads.first() == ErrPacket.HEADER) {
             throw refused(sql);
         }
-        int columns = (int) payloads.length(payloads.read());
-        for (int i = 0; i <= columns; i++) { // and the end of their definitions
-            payloads.next();
-            payloads.rest();
+        return new Cursor(sql);
+    }
+
+    /** The rows of a result that are still to come. */
+    public final class Cursor {
+        private final String sql;
+        private final int columns;
+
+        private Cursor(String sql) throws IOException {
+            this.sql = sql;
+            columns = (int) payloads.length(payloads.read());
+            for (int i = 0; i <= columns; i++) { // and the end of their definitions
+                payloads.next();
+                payloads.rest();
+            }
         }
-        for (; ; ) {
+
+        /** Tells the next row, or returns false at the end. */
+        public boolean next(RowSink sink) throws IOException {
             payloads.next();
             int first = payloads.first();
             if (first == ErrPacket.HEADER) {
@@ -149,7 +201,7 @@ public final class BulkConnection implements AutoCloseable {
             }
             if (first == 0xfe && payloads.packetLength() < 9) {
                 payloads.rest();
-                return;
+                return false;
             }
             for (int i = 0; i < columns; i++) {
                 int length = payloads.read();
@@ -163,6 +215,14 @@ public final class BulkConnection implements AutoCloseable {
             }
             payloads.end();
             sink.endRow();
+            return true;
+        }
+
+        private void drainTo(RowSink sink) throws IOException {
+            boolean more = true;
+            while (more) {
+                more = next(sink);
+            }
         }
     }
 
@@ -203,14 +263,26 @@ public final class BulkConnection implements AutoCloseable {
 
     private void send(String sql) throws IOException {
         byte[] text = sql.getBytes(StandardCharsets.UTF_8);
-        byte[] packet = new byte[5 + text.length];
-        if (text.length >= 0xffffff) {
-            throw new IllegalArgumentException("statement of " + text.length + " bytes (expected: below 2^24 - 1)");
+        send(new ByteArrayInputStream(text), text.length);
+    }
+
+    /** A full packet is followed by another one, which may be empty. */
+    private void send(InputStream sql, long length) throws IOException {
+        InputStream payload = new SequenceInputStream(new ByteArrayInputStream(new byte[] {QUERY}), sql);
+        byte[] piece = new byte[(int) Math.min(PIECE, length + 1) + HEADER_BYTES];
+        int sequence = 0;
+        for (long rest = length + 1; rest >= 0; rest -= MAX_PACKET) {
+            int left = (int) Math.min(rest, MAX_PACKET);
+            header(piece, left, sequence++);
+            for (int at = HEADER_BYTES; at > 0 || left > 0; at = 0) {
+                int some = Math.min(left, piece.length - at);
+                if (payload.readNBytes(piece, at, some) < some) {
+                    throw new EOFException("the statement has fewer than " + length + " bytes");
+                }
+                out.write(piece, 0, at + some);
+                left -= some;
+            }
         }
-        header(packet, text.length + 1, 0);
-        packet[4] = QUERY;
-        System.arraycopy(text, 0, packet, 5, text.length);
-        out.write(packet);
     }
 
     private OkPacket ok(String sql) throws IOException {

@@ -4,6 +4,21 @@ import java.io.IOException;
 
 /** Takes the values of rows, in order, as the engine sends them. One thread. */
 public interface RowSink {
+    /** Drops all rows. */
+    RowSink NOWHERE = new RowSink() {
+        @Override
+        public void nullValue() {}
+
+        @Override
+        public void value(long length) {}
+
+        @Override
+        public void bytes(byte[] buffer, int offset, int length) {}
+
+        @Override
+        public void endRow() {}
+    };
+
     /** SQL's NULL. */
     void nullValue() throws IOException;
 

@@ -20,15 +20,15 @@ import org.slf4j.LoggerFactory;
  * Ends the engine that an operator left which was itself killed. It is recognised by its command line, which names the
  * data directory, so neither a stale pid file nor a number used again can hit somebody else.
  */
-final class LeftoverProcess {
+public final class LeftoverProcess {
     private static final Logger log = LoggerFactory.getLogger(LeftoverProcess.class);
     private static final Path PROCESSES = Path.of("/proc");
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
     private LeftoverProcess() {}
 
-    /** {@code kill -9} to every process that works on {@code data}, and waits until they are gone. @return how many */
-    static int end(Path data) throws InterruptedException {
+    /** Kills every process that works on {@code data}, waits until they are gone, and returns their number. */
+    public static int end(Path data) throws InterruptedException {
         int ended = 0;
         if (!Files.isDirectory(PROCESSES)) {
             return ended;

@@ -4,21 +4,20 @@ import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.replication.engine.sql.AdminSession;
+import io.shareddb.replication.engine.sql.Columns;
 import io.shareddb.replication.engine.sql.Content;
+import io.shareddb.replication.engine.sql.CopyTarget;
 import io.shareddb.replication.engine.sql.CopyWriter;
 import io.shareddb.replication.engine.sql.Quoting;
 import io.shareddb.replication.engine.sql.RowReaders;
+import io.shareddb.replication.engine.sql.SqlSnapshotSource;
 import io.shareddb.replication.engine.sql.TableCopy;
 import io.shareddb.replication.engine.sql.TableName;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.SnapshotFrame;
 import io.shareddb.replication.snapshot.SnapshotFrame.Statement.Kind;
-import io.shareddb.replication.snapshot.SnapshotProgress;
-import io.shareddb.replication.snapshot.SnapshotSource;
-import io.shareddb.replication.snapshot.SnapshotWriter;
 import io.shareddb.replication.snapshot.TableSize;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * leader nobody waits at first; where definitions change all the time the copy would never end, so from the third
  * attempt on they wait there, too.
  */
-final class MariaDbSnapshotSource implements SnapshotSource {
+final class MariaDbSnapshotSource implements SqlSnapshotSource {
     private static final Logger log = LoggerFactory.getLogger(MariaDbSnapshotSource.class);
     private static final int MAX_ATTEMPTS = 20;
     private static final int FREE_ATTEMPTS = 2; // on a leader, in which nobody waits
@@ -65,8 +63,8 @@ final class MariaDbSnapshotSource implements SnapshotSource {
     }
 
     @Override
-    public EnginePosition writeTo(OutputStream out, Consumer<SnapshotProgress> progress) throws IOException {
-        SnapshotWriter writer = new SnapshotWriter(out);
+    public EnginePosition copyTo(CopyTarget target) throws IOException {
+
         for (int attempt = 1; ; attempt++) {
             try (RowReaders readers = RowReaders.open(access, READERS, SETUP);
                     BulkConnection plain = RowReaders.connect(access, SETUP);
@@ -81,7 +79,7 @@ final class MariaDbSnapshotSource implements SnapshotSource {
                 if (following || attempt > FREE_ATTEMPTS) {
                     lock.take();
                 }
-                return new Copy(readers, plain, side, new CopyWriter(writer, progress)).run(following);
+                return new Copy(readers, plain, side, target).run(following);
             } catch (SchemaMovedException e) {
                 if (attempt == MAX_ATTEMPTS) {
                     throw new EngineException(
@@ -90,7 +88,7 @@ final class MariaDbSnapshotSource implements SnapshotSource {
                             e);
                 }
                 log.info("copy begins again: attempt={} reason={}", attempt, e.getMessage());
-                writer.write(new SnapshotFrame.Restart(String.valueOf(e.getMessage())));
+                target.restart(String.valueOf(e.getMessage()));
             }
         }
     }
@@ -108,11 +106,11 @@ final class MariaDbSnapshotSource implements SnapshotSource {
         private final RowReaders readers; // the consistent read: nothing but InnoDB's rows, which savepoints want
         private final BulkConnection plain; // reads the rows of other tables
         private final AdminSession side; // reads all else
-        private final CopyWriter copy;
+        private final CopyTarget copy;
         private final List<SnapshotFrame> afterRows = new ArrayList<>();
         private Map<String, TableSize> sizes = Map.of();
 
-        Copy(RowReaders readers, BulkConnection plain, AdminSession side, CopyWriter copy) {
+        Copy(RowReaders readers, BulkConnection plain, AdminSession side, CopyTarget copy) {
             this.readers = readers;
             this.plain = plain;
             this.side = side;
@@ -124,8 +122,7 @@ final class MariaDbSnapshotSource implements SnapshotSource {
             try {
                 return tryOnce(following);
             } catch (EngineException e) {
-                int error = e.getCause() instanceof SQLException cause ? cause.getErrorCode() : 0;
-                if (SCHEMA_MOVED.contains(error)) {
+                if (SCHEMA_MOVED.contains(e.errorCode())) {
                     throw new SchemaMovedException(String.valueOf(e.getMessage()));
                 }
                 throw e;
@@ -270,7 +267,7 @@ final class MariaDbSnapshotSource implements SnapshotSource {
             return new TableCopy(
                     table,
                     sizes.getOrDefault(table.quoted(), TableSize.UNKNOWN),
-                    MariaDbColumns.of(side, table),
+                    Columns.of(side, table),
                     versions + condition);
         }
     }

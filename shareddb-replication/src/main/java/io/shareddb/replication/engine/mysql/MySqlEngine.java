@@ -113,6 +113,13 @@ final class MySqlEngine extends SqlEngine {
     }
 
     @Override
+    public void assumePosition(EnginePosition position) {
+        try (AdminSession session = session()) {
+            session.execute("SET GLOBAL gtid_purged=" + Quoting.string(position.text()));
+        }
+    }
+
+    @Override
     public void applyInParallel(boolean parallel) {
         try (AdminSession session = leadersSession()) {
             ApplierLock.take(session, Duration.ZERO);

@@ -4,27 +4,25 @@ import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.replication.engine.sql.AdminSession;
+import io.shareddb.replication.engine.sql.Columns;
 import io.shareddb.replication.engine.sql.Content;
+import io.shareddb.replication.engine.sql.CopyTarget;
 import io.shareddb.replication.engine.sql.CopyWriter;
 import io.shareddb.replication.engine.sql.GlobalVariables;
 import io.shareddb.replication.engine.sql.Quoting;
 import io.shareddb.replication.engine.sql.RowReaders;
+import io.shareddb.replication.engine.sql.SqlSnapshotSource;
 import io.shareddb.replication.engine.sql.TableCopy;
 import io.shareddb.replication.engine.sql.TableName;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.SnapshotFrame;
 import io.shareddb.replication.snapshot.SnapshotFrame.Statement.Kind;
-import io.shareddb.replication.snapshot.SnapshotProgress;
-import io.shareddb.replication.snapshot.SnapshotSource;
-import io.shareddb.replication.snapshot.SnapshotWriter;
 import io.shareddb.replication.snapshot.TableSize;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * commit: on a follower its applier stops, on a leader a global read lock is taken. That moment lasts as long as tables
  * without transactions need to be copied, if there are any.
  */
-final class MySqlSnapshotSource implements SnapshotSource {
+final class MySqlSnapshotSource implements SqlSnapshotSource {
     private static final String SETUP = "SET SESSION sql_log_bin=0, sql_mode='', time_zone='+00:00',"
             + " max_execution_time=0, net_write_timeout=3600, sql_quote_show_create=1,"
             + " information_schema_stats_expiry=0, innodb_lock_wait_timeout=3600";
@@ -52,12 +50,12 @@ final class MySqlSnapshotSource implements SnapshotSource {
     }
 
     @Override
-    public EnginePosition writeTo(OutputStream out, Consumer<SnapshotProgress> progress) throws IOException {
+    public EnginePosition copyTo(CopyTarget target) throws IOException {
         try (RowReaders readers = RowReaders.open(access, READERS, READER_SETUP);
                 BulkConnection plain = RowReaders.connect(access, READER_SETUP);
                 AdminSession side = AdminSession.open(access.administration())) {
             side.discardOnClose(); // which also ends the locks
-            return new Copy(readers, plain, side, new CopyWriter(new SnapshotWriter(out), progress)).run();
+            return new Copy(readers, plain, side, target).run();
         }
     }
 
@@ -66,10 +64,10 @@ final class MySqlSnapshotSource implements SnapshotSource {
         private final RowReaders readers; // the consistent read
         private final BulkConnection plain; // reads the rows of tables that take no part in it
         private final AdminSession side; // the locks and definitions
-        private final CopyWriter copy;
+        private final CopyTarget copy;
         private Map<String, TableSize> sizes = Map.of();
 
-        Copy(RowReaders readers, BulkConnection plain, AdminSession side, CopyWriter copy) {
+        Copy(RowReaders readers, BulkConnection plain, AdminSession side, CopyTarget copy) {
             this.readers = readers;
             this.plain = plain;
             this.side = side;
@@ -182,10 +180,7 @@ final class MySqlSnapshotSource implements SnapshotSource {
 
         private TableCopy copyOf(TableName table, String condition) {
             return new TableCopy(
-                    table,
-                    sizes.getOrDefault(table.quoted(), TableSize.UNKNOWN),
-                    MySqlColumns.of(side, table),
-                    condition);
+                    table, sizes.getOrDefault(table.quoted(), TableSize.UNKNOWN), Columns.of(side, table), condition);
         }
 
         private static boolean hasRows(TableName table) {

@@ -3,6 +3,8 @@ package io.shareddb.replication.engine.sql;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a table's values are copied without loss: as the bytes that the engine makes of them and makes them of, in a
@@ -12,19 +14,42 @@ import java.util.Locale;
  * @param names columns that have values of their own, quoted; generated ones are left out
  * @param expressions what is selected for each
  * @param loads what is made of each when it is loaded: nothing, or an expression with {@code ?} for the bytes
+ * @param types as {@code information_schema.columns.data_type} has them, in lower case
  */
-public record Columns(List<String> names, List<String> expressions, List<String> loads) {
+public record Columns(List<String> names, List<String> expressions, List<String> loads, List<String> types) {
     /** The bytes themselves, as they are in the file. */
     private static final String PLAIN = "";
 
     /** Bytes that are text. */
     private static final String TEXT = "CONVERT(? USING utf8mb4)";
 
+    /** The columns of {@code table} that are not generated, and the period of its history. */
+    public static Columns of(AdminSession session, TableName table) {
+        Builder columns = new Builder();
+        boolean periods = false;
+        for (Map<String, @Nullable String> row :
+                session.rows("SELECT column_name AS n, data_type AS t, generation_expression AS g FROM"
+                        + " information_schema.columns WHERE table_schema=" + Quoting.string(table.database())
+                        + " AND table_name=" + Quoting.string(table.name()) + " ORDER BY ordinal_position")) {
+            String generation = AdminSession.text(row, "g");
+            boolean period = generation.matches("(?i)ROW (START|END)");
+            periods |= period;
+            if (period || generation.isEmpty()) {
+                columns.add(Quoting.name(AdminSession.text(row, "n")), AdminSession.text(row, "t"));
+            }
+        }
+        if (table.versioned() && !periods) {
+            List.of("row_start", "row_end").forEach(hidden -> columns.add(hidden, "timestamp"));
+        }
+        return columns.build();
+    }
+
     /** Collects columns in their order. One thread. */
     public static final class Builder {
         private final List<String> names = new ArrayList<>();
         private final List<String> expressions = new ArrayList<>();
         private final List<String> loads = new ArrayList<>();
+        private final List<String> types = new ArrayList<>();
 
         /**
          * Adds a column.
@@ -34,6 +59,7 @@ public record Columns(List<String> names, List<String> expressions, List<String>
          */
         public Builder add(String name, String dataType) {
             names.add(name);
+            types.add(dataType.toLowerCase(Locale.ROOT));
             switch (dataType.toLowerCase(Locale.ROOT)) {
                 case "float" -> // its six shown digits are not all of it
                     as("CAST(CAST(" + name + " AS DOUBLE) AS BINARY)", PLAIN);
@@ -86,7 +112,7 @@ public record Columns(List<String> names, List<String> expressions, List<String>
         }
 
         public Columns build() {
-            return new Columns(List.copyOf(names), List.copyOf(expressions), List.copyOf(loads));
+            return new Columns(List.copyOf(names), List.copyOf(expressions), List.copyOf(loads), List.copyOf(types));
         }
     }
 }

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of a copy that all families write alike. One attempt; one thread, which may have rows read by others. */
-public final class CopyWriter {
+/** The parts of a copy that all families write alike. One thread, which may have rows read by others. */
+public final class CopyWriter implements CopyTarget {
     private final SnapshotWriter writer;
     private final Consumer<SnapshotProgress> progress;
     private final ProgressMeter meter = new ProgressMeter();
@@ -26,26 +26,33 @@ public final class CopyWriter {
         this.progress = progress;
     }
 
-    /** First. */
+    @Override
     public void header(SnapshotFrame.Header header) throws IOException {
         meter.begin(header.bytesEstimated());
         writer.write(header);
     }
 
+    @Override
     public void write(List<SnapshotFrame> frames) throws IOException {
         for (SnapshotFrame frame : frames) {
             writer.write(frame);
         }
     }
 
-    /** Last. */
+    @Override
+    public void restart(String reason) throws IOException {
+        tables.set(0);
+        writer.write(new SnapshotFrame.Restart(reason));
+    }
+
+    @Override
     public void end() throws IOException {
         writer.write(new SnapshotFrame.End(meter.rows()));
         writer.flush();
         report("done");
     }
 
-    /** Rows of a table; thread-safe. */
+    @Override
     public void rows(BulkConnection by, TableCopy copied) throws IOException {
         Columns columns = copied.columns();
         if (columns.names().isEmpty()) {

@@ -4,6 +4,8 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>The rows are in the table of {@link GlobalVariables}, which is replicated and copied. Their change number is 0, so
  * no engine takes them for variables.
  */
-final class EventStates {
+public final class EventStates {
     private static final Logger log = LoggerFactory.getLogger(EventStates.class);
 
     private static final String PREFIX = "EVENT ";
@@ -62,13 +64,26 @@ final class EventStates {
 
     /** The definer is named because {@code ALTER EVENT} makes whoever runs it the definer. */
     private static void alter(AdminSession session, Map<String, @Nullable String> event, String change) {
-        String name = Quoting.name(AdminSession.text(event, "es")) + "." + Quoting.name(AdminSession.text(event, "en"));
+        String name = name(event);
         try {
             session.executeRaw("ALTER DEFINER=" + Quoting.account(AdminSession.text(event, "d")) + " EVENT " + name
                     + " " + change);
         } catch (SQLException e) { // an event alone must not keep the cluster from writing
             log.warn("cannot {} event {}: error {} {}", change, name, e.getErrorCode(), e.getMessage());
         }
+    }
+
+    /** Quoted names of the events that run on the leader, though this engine has them disabled as a replica. */
+    public static Set<String> enabledOnLeader(AdminSession session) {
+        Map<String, String> recorded = recorded(session);
+        return session.rows(NOT_RUNNING + " AND status <> '" + DISABLED + "'").stream()
+                .filter(event -> !recorded.containsKey(AdminSession.text(event, "k")))
+                .map(EventStates::name)
+                .collect(Collectors.toSet());
+    }
+
+    private static String name(Map<String, @Nullable String> event) {
+        return Quoting.name(AdminSession.text(event, "es")) + "." + Quoting.name(AdminSession.text(event, "en"));
     }
 
     private static Map<String, String> recorded(AdminSession session) {

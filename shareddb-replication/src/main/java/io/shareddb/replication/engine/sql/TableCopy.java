@@ -9,7 +9,8 @@ import io.shareddb.replication.snapshot.TableSize;
  * @param rest what follows the table's name in the query, with a space before it, or nothing
  */
 public record TableCopy(TableName table, TableSize size, Columns columns, String rest) {
-    String query() {
+    /** Selects the values. */
+    public String query() {
         return "SELECT " + String.join(", ", columns.expressions()) + " FROM " + table.quoted() + rest;
     }
 }

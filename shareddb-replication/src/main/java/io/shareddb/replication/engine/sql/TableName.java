@@ -16,4 +16,9 @@ public record TableName(String database, String name, String type, String engine
     public boolean transactional() {
         return engine.equalsIgnoreCase("InnoDB");
     }
+
+    /** It keeps earlier versions of its rows. */
+    public boolean versioned() {
+        return type.equals("SYSTEM VERSIONED");
+    }
 }

@@ -1,0 +1,202 @@
+package io.shareddb.replication.dump;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.regex.Pattern;
+
+/**
+ * Splits a script into statements as the {@code mysql} program does. It knows quotes, comments and {@code DELIMITER},
+ * and no other command of that program. Bytes pass unchanged. One thread.
+ */
+public final class SqlScript {
+    private static final Pattern DUMP_BEGINS = Pattern.compile("-- (MySQL|MariaDB|Shared DB) dump");
+    private static final String DUMP_ENDS = "-- Dump completed";
+    private static final String DELIMITER = "DELIMITER";
+    private static final int MAX_LINE = 64;
+
+    /** No engine takes a longer statement. */
+    private static final long MAX_STATEMENT_BYTES = 1 << 30;
+
+    private final InputStream in;
+    private final byte[] buffer = new byte[64 << 10];
+    private int at;
+    private int end;
+    private String delimiter = ";";
+    private boolean backslashEscapes = true;
+    private boolean awaitsLastLine;
+    private long line = 1;
+    private long statementLine = 1;
+
+    /** Reads {@code in}, which stays the caller's. */
+    public SqlScript(InputStream in) {
+        this.in = in;
+    }
+
+    /** The line on which the last statement begins, from 1. */
+    public long line() {
+        return statementLine;
+    }
+
+    /** Follows the session's {@code sql_mode}. */
+    public void backslashEscapes(boolean on) {
+        backslashEscapes = on;
+    }
+
+    /**
+     * Replaces the content of {@code statement} by the next one, without its delimiter.
+     *
+     * @return false at the end
+     * @throws DumpException if the script is truncated
+     */
+    public boolean next(Spool statement) throws IOException {
+        statement.clear();
+        skipToStatement();
+        if (peek(0) < 0) {
+            if (awaitsLastLine) {
+                throw new DumpException("the dump is truncated: it lacks its last line, \"" + DUMP_ENDS + "\"");
+            }
+            return false;
+        }
+        while (!skip(delimiter)) {
+            int octet = peek(0);
+            if (octet == '\'' || octet == '"' || octet == '`') {
+                copyQuoted(statement);
+            } else if (!copyComment(statement)) {
+                statement.write(take());
+            }
+            checkSize(statement);
+        }
+        return true;
+    }
+
+    private void skipToStatement() throws IOException {
+        for (int octet = peek(0); octet >= 0; octet = peek(0)) {
+            statementLine = line;
+            if (Character.isWhitespace(octet)) {
+                take();
+            } else if (atLineComment()) {
+                String comment = restOfLine();
+                awaitsLastLine =
+                        DUMP_BEGINS.matcher(comment).lookingAt() || (awaitsLastLine && !comment.startsWith(DUMP_ENDS));
+            } else if (skip(DELIMITER)) {
+                delimiter = restOfLine().strip().split("\\s", 2)[0];
+                if (delimiter.isEmpty()) {
+                    throw new DumpException("line " + line + ": DELIMITER names no delimiter");
+                }
+            } else if (!copyComment(OutputStream.nullOutputStream()) && !skip(delimiter) && !skipByteOrderMark()) {
+                return;
+            }
+        }
+    }
+
+    private boolean skipByteOrderMark() throws IOException {
+        return skip("\357\273\277");
+    }
+
+    private String restOfLine() throws IOException {
+        StringBuilder text = new StringBuilder();
+        while (peek(0) >= 0 && peek(0) != '\n') {
+            text.append((char) take()).setLength(Math.min(text.length(), MAX_LINE));
+        }
+        return text.toString();
+    }
+
+    private boolean atLineComment() throws IOException {
+        return peek(0) == '#' || (peek(0) == '-' && peek(1) == '-' && peek(2) <= ' ');
+    }
+
+    /** Comments with a version are code, but for the one that switches the {@code mariadb} program to its sandbox. */
+    private boolean atBlockComment() throws IOException {
+        return peek(0) == '/'
+                && peek(1) == '*'
+                && (!(isAt("/*!") || isAt("/*M!")) || isAt("/*!999999") || isAt("/*M!999999"));
+    }
+
+    private boolean copyComment(OutputStream out) throws IOException {
+        if (atLineComment()) {
+            copyThrough("\n", out);
+        } else if (atBlockComment()) {
+            copyThrough("/*", out);
+            copyThrough("*/", out);
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void copyThrough(String last, OutputStream out) throws IOException {
+        while (!isAt(last)) {
+            out.write(take());
+        }
+        for (int i = 0; i < last.length(); i++) {
+            out.write(take());
+        }
+    }
+
+    private void copyQuoted(Spool out) throws IOException {
+        int quote = take();
+        out.write(quote);
+        int octet;
+        do {
+            int plainEnd = at;
+            while (plainEnd < end
+                    && buffer[plainEnd] != quote
+                    && buffer[plainEnd] != '\\'
+                    && buffer[plainEnd] != '\n') {
+                plainEnd++;
+            }
+            out.write(buffer, at, plainEnd - at);
+            at = plainEnd;
+            octet = take();
+            out.write(octet);
+            if (octet == '\\' && backslashEscapes && quote != '`') {
+                out.write(take());
+            }
+            checkSize(out);
+        } while (octet != quote);
+    }
+
+    private void checkSize(Spool statement) throws DumpException {
+        if (statement.size() > MAX_STATEMENT_BYTES) {
+            throw new DumpException("line " + statementLine + ": the statement is longer than 1 GB");
+        }
+    }
+
+    private boolean skip(String text) throws IOException {
+        boolean found = isAt(text);
+        at += found ? text.length() : 0;
+        return found;
+    }
+
+    private boolean isAt(String text) throws IOException {
+        for (int i = 0; i < text.length(); i++) {
+            int octet = peek(i);
+            if (octet != text.charAt(i) && octet != Character.toLowerCase(text.charAt(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private int take() throws IOException {
+        int octet = peek(0);
+        if (octet < 0) {
+            throw new DumpException("line " + statementLine + ": the statement does not end with \"" + delimiter
+                    + "\"; the file is truncated, or it is not SQL");
+        }
+        at++;
+        line += octet == '\n' ? 1 : 0;
+        return octet;
+    }
+
+    private int peek(int ahead) throws IOException {
+        if (at + ahead >= end) {
+            System.arraycopy(buffer, at, buffer, 0, end - at);
+            end -= at;
+            at = 0;
+            end += in.readNBytes(buffer, end, buffer.length - end);
+        }
+        return at + ahead < end ? buffer[at + ahead] & 0xff : -1;
+    }
+}

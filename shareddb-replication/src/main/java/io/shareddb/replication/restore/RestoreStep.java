@@ -1,0 +1,37 @@
+package io.shareddb.replication.restore;
+
+import io.shareddb.replication.dump.Schema;
+import io.shareddb.replication.dump.SchemaObject;
+import io.shareddb.replication.engine.bulk.BulkConnection;
+import io.shareddb.replication.engine.sql.Quoting;
+import java.io.IOException;
+
+/**
+ * One change of a definition.
+ *
+ * @param database the default database for it
+ * @param settings a {@code SET} statement that precedes it
+ */
+record RestoreStep(String database, String settings, String sql) {
+    static RestoreStep of(String sql) {
+        return new RestoreStep(RestoreJournal.DATABASE, Schema.SETTINGS, sql);
+    }
+
+    static RestoreStep drop(SchemaObject object) {
+        boolean oracle = object.kind().keyword().startsWith("PACKAGE");
+        return new RestoreStep(RestoreJournal.DATABASE, oracle ? object.settings() : Schema.SETTINGS, object.drop());
+    }
+
+    static RestoreStep create(SchemaObject object) {
+        return object.kind() == SchemaObject.Kind.DATABASE
+                ? of(object.sql())
+                : new RestoreStep(object.database(), object.settings(), object.sql());
+    }
+
+    void execute(BulkConnection session) throws IOException {
+        session.execute(Schema.SETTINGS);
+        session.execute("USE " + Quoting.name(database));
+        session.execute(settings);
+        session.execute(sql);
+    }
+}

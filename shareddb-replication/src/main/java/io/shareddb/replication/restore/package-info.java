@@ -1,0 +1,16 @@
+/**
+ * Gives the cluster the state of a scratch engine, by ordinary statements, wholly or not at all.
+ *
+ * <pre>
+ * stage the tables that are replaced     the journal says how to undo this
+ * lock tables, compare, drop triggers    the journal says how to undo this
+ * one transaction: patch the rows, and replace the journal by the remaining steps    (the commit point)
+ * execute the journal
+ * </pre>
+ *
+ * After a failure, whichever node leads executes the journal. Start at {@link Restore}.
+ */
+@NullMarked
+package io.shareddb.replication.restore;
+
+import org.jspecify.annotations.NullMarked;

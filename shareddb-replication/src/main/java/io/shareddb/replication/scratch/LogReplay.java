@@ -1,0 +1,61 @@
+package io.shareddb.replication.scratch;
+
+import io.netty.channel.EventLoopGroup;
+import io.shareddb.protocol.transport.EventLoops;
+import io.shareddb.replication.archive.TransactionArchive;
+import io.shareddb.replication.dump.Workspace;
+import io.shareddb.replication.engine.Engine;
+import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.engine.EngineFamily;
+import io.shareddb.replication.engine.EngineState;
+import io.shareddb.replication.gtid.EnginePosition;
+import io.shareddb.replication.relay.BinlogServer;
+import io.shareddb.replication.relay.RelayConfig;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+/**
+ * Brings a scratch engine forward with its own applier, as a follower is. The calling thread reads no file of the log,
+ * so it may be interrupted.
+ *
+ * @param from what the engine holds, as its family writes it
+ * @param to the position after the transaction {@code toSeq}
+ */
+public record LogReplay(TransactionArchive archive, String from, EnginePosition to, long toSeq) {
+    private static final Duration LOOK = Duration.ofMillis(200);
+
+    /** Blocks until the engine holds exactly {@code toSeq}; {@code sent} hears the last transaction that it got. */
+    public void into(ScratchEngine scratch, Workspace workspace, LongConsumer sent) throws IOException {
+        EngineFamily family = scratch.family();
+        Engine engine = family.administer(scratch.access());
+        EventLoopGroup loop = EventLoops.start(1, "replay");
+        try (BinlogServer relay = new BinlogServer(
+                RelayConfig.onLoopback(),
+                family,
+                new BoundedArchive(archive, toSeq),
+                engine::awaitApplied,
+                loop,
+                new SecureRandom())) {
+            engine.assumePosition(family.position(from));
+            engine.follow(relay.address(), family.position(from));
+            scratch.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
+            while (!engine.awaitApplied(to, LOOK)) {
+                workspace.report("replays the log up to transaction " + toSeq);
+                sent.accept(relay.served());
+                EngineState state = engine.state();
+                if (!state.following()) {
+                    throw new EngineException(
+                            "cannot replay the log after " + state.applied().text() + ": "
+                                    + state.followError().orElse("the applier stopped"));
+                }
+            }
+            engine.stopFollowing();
+            scratch.execute("SET GLOBAL read_only=0");
+        } finally {
+            var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+}
