@@ -101,6 +101,7 @@ final class ClusterMember implements AutoCloseable {
     private final LogReplacement replacement;
     private long leftNanos = System.nanoTime() - TRY_TO_LEAVE.toNanos(); // the poll thread's
     private final NodeId own;
+    private final boolean beganEmpty;
     private final RetiredLog former;
     private final Consumer<Throwable> failed;
     private final StaleReadPolicy withoutLeader;
@@ -136,6 +137,7 @@ final class ClusterMember implements AutoCloseable {
         engine.ifPresent(process -> opened.add("engine", process));
         NodeId id = own.id();
         this.own = id;
+        this.beganEmpty = membership.adopted() == null;
         this.failed = failed;
         NodeLayout layout = new NodeLayout(config.dataDirectory());
         directory = new MemberDirectory(membership, own, store);
@@ -467,6 +469,10 @@ final class ClusterMember implements AutoCloseable {
         return poller.statuses();
     }
 
+    boolean beganEmpty() {
+        return beganEmpty;
+    }
+
     NodeId own() {
         return own;
     }
@@ -509,6 +515,11 @@ final class ClusterMember implements AutoCloseable {
                 Optional.of(running.family().administer(running.access()).snapshotSource());
             case FILES -> running.files().map(FileCopies::source);
         };
+    }
+
+    /** The engine, while it is whole and no promotion would have to wait for a copy of it. */
+    Optional<EngineProcess> copyableEngine() {
+        return engine().filter(running -> role.view().readable() && !takesOver());
     }
 
     private boolean takesOver() {

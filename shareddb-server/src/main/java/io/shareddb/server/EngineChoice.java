@@ -175,7 +175,7 @@ final class EngineChoice {
         return List.of(on, "--ssl-cert=" + own.certificate(), "--ssl-key=" + own.key());
     }
 
-    private static EngineBinaries binaries(EngineConfig config) {
+    static EngineBinaries binaries(EngineConfig config) {
         if (config.binary().isPresent()) {
             return EngineBinaries.installed(config.binary().get());
         }

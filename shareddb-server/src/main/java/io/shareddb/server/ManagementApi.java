@@ -1,6 +1,7 @@
 package io.shareddb.server;
 
 import io.shareddb.api.audit.AuditWriter;
+import io.shareddb.api.backup.BackupFeature;
 import io.shareddb.api.cluster.HttpPeerClient;
 import io.shareddb.api.data.DataEndpoints;
 import io.shareddb.api.data.SqlConnections;
@@ -13,6 +14,7 @@ import io.shareddb.api.management.ManagementService;
 import io.shareddb.api.management.NodeDetails;
 import io.shareddb.api.management.TimingsSource;
 import io.shareddb.api.monitoring.ClusterMonitor;
+import io.shareddb.api.original.OriginalBackupEndpoints;
 import io.shareddb.api.original.OriginalEndpoints;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeState;
@@ -119,7 +121,7 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
         ManagementService service = node.service();
         MySqlProxy proxy = node.proxy();
         NodeRequests nodes = new PeerRequests(service.member().id(), node::leaderId, node::members, node.peers());
-        SqlConnections data = connections(node, cleanup);
+        ProxySqlConnections data = connections(node, cleanup);
         TimingsSource timings = new CommitStages(
                 () -> node.member().get().flatMap(ClusterMember::captureTimings),
                 () -> node.member().get().map(ClusterMember::logTimings),
@@ -133,7 +135,17 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
         List<EndpointGroup> features = new ArrayList<>(access.endpoints());
         features.addAll(cluster.groups());
         features.add(new DiagnosticsEndpoints(Diagnostics.of(node.layout(), node.config())));
-        features.add(new DataEndpoints(data));
+        BackupFeature backups = cleanup.add(
+                "backups",
+                new BackupFeature(
+                        new NodeBackups(node, data),
+                        cluster.monitor(),
+                        nodes,
+                        cluster.operations(),
+                        EndpointGroup.find(features, "PATCH", "/v1/config")));
+        features.addAll(backups.endpoints());
+        features.add(new OriginalBackupEndpoints(backups.endpoints()));
+        features.add(new DataEndpoints(data, backups::at));
         features.add(new HistoryEndpoints(
                 () -> node.archive().map(archive -> new TransactionHistory(archive, HISTORY_PATIENCE)),
                 data,
@@ -157,7 +169,7 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
                 access.access().audit().orElseThrow());
     }
 
-    private static SqlConnections connections(Node node, Cleanup cleanup) {
+    private static ProxySqlConnections connections(Node node, Cleanup cleanup) {
         return cleanup.add(
                 "SQL connections",
                 new ProxySqlConnections(

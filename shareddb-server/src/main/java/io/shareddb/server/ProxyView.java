@@ -11,6 +11,7 @@ import io.shareddb.replication.engine.managed.ManagedEngine;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.gtid.Gtid;
 import io.shareddb.replication.log.NodeId;
+import io.shareddb.replication.restore.RestoreFence;
 import io.shareddb.server.accounts.EngineAccounts;
 import io.shareddb.server.cluster.ClusterAccess;
 import io.shareddb.server.cluster.CommitGate;
@@ -37,6 +38,7 @@ final class ProxyView implements ClusterAccess, CommitGate {
     private static final Duration ACCOUNTS_WAIT = Duration.ofSeconds(2);
 
     private final NodeId own;
+    private final RestoreFence fence = new RestoreFence();
     private final List<Consumer<RoleView>> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable ClusterMember member;
 
@@ -54,6 +56,15 @@ final class ProxyView implements ClusterAccess, CommitGate {
     public RoleView role() {
         ClusterMember joined = member;
         return joined == null ? FORMING : joined.role().view();
+    }
+
+    RestoreFence fence() {
+        return fence;
+    }
+
+    @Override
+    public Optional<RestoreFence> restoreFence() {
+        return Optional.of(fence);
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -13,6 +14,11 @@ import java.util.Optional;
  * file} that it may. Stateless.
  */
 public final class LocalClient {
+    /** A node hangs up on a longer upload of a stranger, so a short request asks for the file first. */
+    private static final int REPEATABLE_BYTES = 4096;
+
+    private static final Duration PROBE_LIMIT = Duration.ofSeconds(10);
+
     private LocalClient() {}
 
     /**
@@ -21,6 +27,16 @@ public final class LocalClient {
      */
     public static <T> HttpResponse<T> send(HttpClient http, HttpRequest request, HttpResponse.BodyHandler<T> body)
             throws IOException, InterruptedException {
+        if (request.bodyPublisher()
+                        .filter(file -> file.contentLength() > REPEATABLE_BYTES)
+                        .isPresent()
+                && request.headers().firstValue("Authorization").isEmpty()) {
+            HttpRequest probe = HttpRequest.newBuilder(request.uri().resolve("/v1/cluster"))
+                    .timeout(PROBE_LIMIT)
+                    .build();
+            Optional<String> token = token(request, http.send(probe, HttpResponse.BodyHandlers.discarding()));
+            return http.send(token.map(found -> withToken(request, found)).orElse(request), body);
+        }
         HttpResponse<T> answer = http.send(request, body);
         if (answer.statusCode() != 401
                 || request.headers().firstValue("Authorization").isPresent()) {
@@ -30,11 +46,13 @@ public final class LocalClient {
         if (token.isEmpty()) {
             return answer;
         }
-        return http.send(
-                HttpRequest.newBuilder(request, (name, value) -> true)
-                        .header("Authorization", "Bearer " + token.get())
-                        .build(),
-                body);
+        return http.send(withToken(request, token.get()), body);
+    }
+
+    private static HttpRequest withToken(HttpRequest request, String token) {
+        return HttpRequest.newBuilder(request, (name, value) -> true)
+                .header("Authorization", "Bearer " + token)
+                .build();
     }
 
     private static Optional<String> token(HttpRequest request, HttpResponse<?> refusal) {

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** Makes audit entries of requests. Thread-safe; waits for the local disk. */
 public final class AuditTrail implements RequestListener {
     private static final String VERIFY = "POST /v1/audit/verify";
-    private static final Set<String> READ_SECRET = Set.of("GET /v1/secrets/{name}", "GET /secret/{key}");
+    private static final Set<String> READ_SECRET = Set.of(
+            "GET /v1/secrets/{name}", "GET /secret/{key}", "GET /v1/backups/{id}/file", "GET /getbackupfile/{id}");
     private static final String SETTINGS = "PATCH /v1/config";
     private static final Set<String> LOGOUT = Set.of("DELETE /v1/session", "GET /logout");
     private static final Pattern FIRST_WORD =
@@ -36,8 +37,23 @@ public final class AuditTrail implements RequestListener {
     private static final int MAX_TEXT = 300;
 
     /** Of bodies only these fields are told: none of them is ever secret. */
-    private static final List<String> TOLD =
-            List.of("user", "to", "node", "on", "force", "address", "name", "scope", "days", "setting", "onConflict");
+    private static final List<String> TOLD = List.of(
+            "user",
+            "to",
+            "node",
+            "on",
+            "force",
+            "address",
+            "name",
+            "scope",
+            "days",
+            "setting",
+            "onConflict",
+            "toSeq",
+            "toTime",
+            "at",
+            "seqNo",
+            "filename");
 
     /** What is repeated, such as guesses of passwords from one address, makes one entry in this time. */
     private static final Duration ONCE_IN = Duration.ofMinutes(1);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Databases, tables, rows and queries, by whichever node is asked. Thread-safe. */
 public final class DataEndpoints implements EndpointGroup {
@@ -34,7 +35,11 @@ public final class DataEndpoints implements EndpointGroup {
 
     private final SqlConnections connections;
 
-    public DataEndpoints(SqlConnections connections) {
+    private final Function<String, SqlConnections> past;
+
+    /** Of the present, and of the state that {@code past} gives for a sequence number. */
+    public DataEndpoints(SqlConnections connections, Function<String, SqlConnections> past) {
+        this.past = past;
         this.connections = connections;
     }
 
@@ -71,15 +76,16 @@ public final class DataEndpoints implements EndpointGroup {
     }
 
     private Endpoint.Handler reading(Task task) {
-        return request -> with(SqlConnections.Options.reading(), request, task);
+        return request -> with(connections, SqlConnections.Options.reading(), request, task);
     }
 
     private Endpoint.Handler writing(Task task) {
-        return request -> with(SqlConnections.Options.writing(), request, task);
+        return request -> with(connections, SqlConnections.Options.writing(), request, task);
     }
 
-    private Response with(SqlConnections.Options options, Request request, Task task) throws IOException {
-        try (SqlSession session = open(options, request)) {
+    private static Response with(SqlConnections connections, SqlConnections.Options options, Request request, Task task)
+            throws IOException {
+        try (SqlSession session = open(connections, options, request)) {
             try {
                 return task.execute(session, request);
             } catch (SQLException e) {
@@ -88,7 +94,11 @@ public final class DataEndpoints implements EndpointGroup {
         }
     }
 
-    private SqlSession open(SqlConnections.Options options, Request request) {
+    private SqlConnections connectionsFor(QueryRequest query) {
+        return query.atSeq().isEmpty() ? connections : past.apply(query.atSeq());
+    }
+
+    private static SqlSession open(SqlConnections connections, SqlConnections.Options options, Request request) {
         try {
             return connections.open(request.caller(), options);
         } catch (SQLException e) {
@@ -174,7 +184,7 @@ public final class DataEndpoints implements EndpointGroup {
             return stream(request, "text/csv; charset=utf-8", out -> new CsvResultWriter(out, formulas));
         }
         QueryRequest query = QueryRequest.of(request, USUAL_ROWS);
-        return with(query.options(), request, (session, same) -> {
+        return with(connectionsFor(query), query.options(), request, (session, same) -> {
             SpooledDocument.Content result = out -> new QueryRun(session, query)
                     .execute()
                     .writeTo(new JsonResultWriter(out, false, MAX_DOCUMENT_BYTES));
@@ -204,7 +214,7 @@ public final class DataEndpoints implements EndpointGroup {
     /** What goes wrong before the first row is a problem; what does later breaks the answer off. */
     private Response stream(Request request, String mediaType, Format format) throws IOException {
         QueryRequest query = QueryRequest.of(request, 0);
-        SqlSession session = open(query.options(), request);
+        SqlSession session = open(connectionsFor(query), query.options(), request);
         try {
             QueryRun.Executed executed = watched(request, session, () -> new QueryRun(session, query).execute());
             return new Response.Streamed(mediaType, Map.of(), out -> {

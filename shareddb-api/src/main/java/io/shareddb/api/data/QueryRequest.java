@@ -12,8 +12,9 @@ import java.util.Set;
  * What {@code POST /v1/query} is asked.
  *
  * @param limit rows at most; 0 for all
+ * @param atSeq the transaction whose state is read; empty for the present
  */
-record QueryRequest(NamedParameters statement, SqlConnections.Options options, int limit) {
+record QueryRequest(NamedParameters statement, SqlConnections.Options options, int limit, String atSeq) {
     private static final Set<String> FIELDS =
             Set.of("sql", "parameters", "database", "consistency", "write", "limit", "timeoutSeconds", "atSeq");
     private static final Set<String> CONSISTENCIES = Set.of("", "eventual", "session", "node", "strong");
@@ -31,10 +32,7 @@ record QueryRequest(NamedParameters statement, SqlConnections.Options options, i
                 .forEachRemaining(name -> check(FIELDS.contains(name), name + " (expected: one of " + FIELDS + ")"));
         String sql = text(body, "sql");
         check(!sql.isBlank(), "sql: nothing (expected: a statement)");
-        if (!text(body, "atSeq").isEmpty()) {
-            throw new ProblemException(
-                    new Problem(400, "no-history", "The past cannot be queried yet", "atSeq: " + text(body, "atSeq")));
-        }
+
         String consistency = text(body, "consistency");
         check(
                 CONSISTENCIES.contains(consistency),
@@ -43,6 +41,8 @@ record QueryRequest(NamedParameters statement, SqlConnections.Options options, i
         if (write && !request.caller().scope().includes(Scope.WRITE)) {
             throw new ProblemException(Problem.forbidden(request.caller().name() + " may read only"));
         }
+        String atSeq = text(body, "atSeq");
+        check(!write || atSeq.isEmpty(), "the past cannot be changed (expected: write or atSeq)");
         JsonNode parameters = body.path("parameters");
         check(
                 parameters.isMissingNode() || parameters.isNull() || parameters.isContainerNode(),
@@ -55,7 +55,8 @@ record QueryRequest(NamedParameters statement, SqlConnections.Options options, i
                         consistency,
                         Duration.ofSeconds(
                                 number(body, "timeoutSeconds", USUAL_TIMEOUT_SECONDS, 1, MAX_TIMEOUT_SECONDS))),
-                number(body, "limit", usualLimit, 0, Integer.MAX_VALUE - 1));
+                number(body, "limit", usualLimit, 0, Integer.MAX_VALUE - 1),
+                atSeq);
     }
 
     private static void check(boolean valid, String problem) {

@@ -18,6 +18,10 @@ public record Endpoint(String method, String path, Scope scope, Place place, Han
         Response handle(Request request) throws Exception;
     }
 
+    /** A handler that reads a file of any length as it arrives, on the node that is asked. */
+    @FunctionalInterface
+    public interface UploadHandler extends Handler {}
+
     /** One that whichever node is asked answers. */
     public static Endpoint of(String method, String path, Scope scope, Handler handler) {
         return new Endpoint(method, path, scope, Place.HERE, handler);

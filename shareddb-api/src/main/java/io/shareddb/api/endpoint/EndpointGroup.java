@@ -11,4 +11,14 @@ public interface EndpointGroup {
      * {@code paths} and {@code components}.
      */
     String document();
+
+    /** The endpoint of {@code groups} with this method and path template. */
+    static Endpoint find(List<EndpointGroup> groups, String method, String path) {
+        return groups.stream()
+                .flatMap(group -> group.endpoints().stream())
+                .filter(endpoint ->
+                        endpoint.method().equals(method) && endpoint.path().equals(path))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("there is no " + method + " " + path));
+    }
 }

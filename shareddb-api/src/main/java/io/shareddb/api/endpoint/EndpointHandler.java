@@ -80,6 +80,10 @@ public final class EndpointHandler implements HttpHandler {
             otherwise.handleRequest(exchange);
             return;
         }
+        if (Uploads.areTakenBy(found.get().endpoint())) {
+            Uploads.dispatch(exchange, new ErrorHandler(blocking -> answer(blocking, found.get(), new byte[0])));
+            return;
+        }
         bodies.receive(
                 exchange,
                 (same, body) -> same.dispatch(
@@ -94,7 +98,9 @@ public final class EndpointHandler implements HttpHandler {
         Response response;
         try {
             check(found.endpoint(), caller);
-            checkMediaType(exchange);
+            if (!Uploads.areTakenBy(found.endpoint())) {
+                checkMediaType(exchange);
+            }
             response = respond(exchange, found, caller, body);
         } catch (ProblemException e) {
             if (e.problem().code().equals("unauthorized") && caller.scope() == Scope.NONE) { // says how to log in
@@ -158,7 +164,7 @@ public final class EndpointHandler implements HttpHandler {
                 query,
                 Optional.ofNullable(exchange.getRequestHeaders().getFirst(Headers.ACCEPT))
                         .orElse(""),
-                new ByteArrayInputStream(body),
+                Uploads.areTakenBy(found.endpoint()) ? Uploads.open(exchange, query) : new ByteArrayInputStream(body),
                 task -> ClientWatch.start(exchange, task));
         return found.endpoint().handler().handle(request);
     }
@@ -254,6 +260,10 @@ public final class EndpointHandler implements HttpHandler {
         if (key != null) {
             query.put(Request.IDEMPOTENCY_KEY, key);
         }
+        String range = exchange.getRequestHeaders().getFirst(Request.RANGE);
+        if (range != null && exchange.getRequestMethod().equalToString("GET")) {
+            query.put(Request.RANGE, range);
+        }
         return query;
     }
 
@@ -268,7 +278,11 @@ public final class EndpointHandler implements HttpHandler {
         if (response instanceof Response.Detached detached) {
             exchange.dispatch(detached.handler());
         } else if (response instanceof Response.Streamed streamed) {
-            head(exchange, 200, streamed.mediaType(), streamed.headers());
+            head(
+                    exchange,
+                    streamed.headers().containsKey(Headers.CONTENT_RANGE_STRING) ? 206 : 200,
+                    streamed.mediaType(),
+                    streamed.headers());
             stream(exchange, streamed.body());
         } else if (response instanceof Response.Whole whole) {
             head(exchange, whole.status(), whole.mediaType(), whole.headers());

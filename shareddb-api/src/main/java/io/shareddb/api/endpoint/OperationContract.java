@@ -54,6 +54,12 @@ public final class OperationContract {
 
     /** A handler that passes only documented input on to {@code next}. */
     public Endpoint.Handler guard(Endpoint.Handler next) {
+        if (next instanceof Endpoint.UploadHandler) {
+            return (Endpoint.UploadHandler) request -> {
+                request.query().keySet().forEach(this::checkParameter);
+                return next.handle(request);
+            };
+        }
         return request -> {
             request.query().keySet().forEach(this::checkParameter);
             byte[] body = request.bytes();

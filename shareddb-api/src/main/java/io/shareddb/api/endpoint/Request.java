@@ -47,6 +47,9 @@ public record Request(
     /** Name of the header. */
     public static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
+    /** Name of the header, which reaches handlers of {@code GET} as a parameter. */
+    public static final String RANGE = "Range";
+
     public Request {
         path = Map.copyOf(path);
         query = Map.copyOf(query);

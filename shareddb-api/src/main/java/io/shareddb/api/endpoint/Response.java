@@ -23,7 +23,7 @@ public sealed interface Response {
         }
     }
 
-    /** A body that is made while it is sent, to clients of this node alone; 200. */
+    /** A body that is made while it is sent, to clients of this node alone; 200, or 206 with a Content-Range. */
     record Streamed(String mediaType, Map<String, String> headers, Body body) implements Response {
         public Streamed {
             headers = Map.copyOf(headers);

@@ -283,21 +283,23 @@ public final class OperationRegistry implements AutoCloseable {
             running(known.phase(), known.percent(), known.secondsLeft(), can);
         }
 
+        /** Under the lock, so that a task which has ruled cancelling out is either interrupted already or never. */
         void cancel() {
-            Operation known = now();
-            if (!known.running()) {
-                return;
-            }
-            if (!known.cancellable()) {
-                throw new ProblemException(
-                        Problem.conflict(order.title() + " cannot be cancelled while it is at this: " + known.phase()));
-            }
             java.util.concurrent.Future<?> running;
             synchronized (OperationRegistry.this) {
                 running = thread;
             }
-            if (running != null) {
-                running.cancel(true);
+            synchronized (this) {
+                if (!now.running()) {
+                    return;
+                }
+                if (!now.cancellable()) {
+                    throw new ProblemException(Problem.conflict(
+                            order.title() + " cannot be cancelled while it is at this: " + now.phase()));
+                }
+                if (running != null) {
+                    running.cancel(true);
+                }
             }
             end(Operation.CANCELLED, null, null);
         }

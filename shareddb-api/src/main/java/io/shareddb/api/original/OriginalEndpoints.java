@@ -26,7 +26,7 @@ public final class OriginalEndpoints implements EndpointGroup {
 
     private final ManagementService service;
     private final LoggedTransactions log;
-    private final List<Endpoint> present;
+    private final List<EndpointGroup> features;
 
     /**
      * One node.
@@ -52,8 +52,7 @@ public final class OriginalEndpoints implements EndpointGroup {
     public OriginalEndpoints(ManagementService service, LoggedTransactions log, List<EndpointGroup> features) {
         this.service = service;
         this.log = log;
-        this.present =
-                features.stream().flatMap(group -> group.endpoints().stream()).toList();
+        this.features = List.copyOf(features);
     }
 
     @Override
@@ -79,22 +78,14 @@ public final class OriginalEndpoints implements EndpointGroup {
         return new Response.Whole(200, "text/plain", text.getBytes(StandardCharsets.UTF_8), Map.of());
     }
 
-    private Endpoint present(String method, String path) {
-        return present.stream()
-                .filter(endpoint ->
-                        endpoint.method().equals(method) && endpoint.path().equals(path))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no " + method + " " + path));
-    }
-
     private Endpoint alias(String method, String path, String presentMethod, String presentPath) {
-        Endpoint today = present(presentMethod, presentPath);
+        Endpoint today = EndpointGroup.find(features, presentMethod, presentPath);
         return new Endpoint(method, path, today.scope(), today.place(), today.handler());
     }
 
     /** The value alone, as the original had it. */
     private Endpoint secret(String method, String presentMethod) {
-        Endpoint today = present(presentMethod, "/v1/secrets/{name}");
+        Endpoint today = EndpointGroup.find(features, presentMethod, "/v1/secrets/{name}");
         return new Endpoint(method, "/secret/{key}", today.scope(), today.place(), request -> {
             Response answer = today.handler()
                     .handle(new Request(

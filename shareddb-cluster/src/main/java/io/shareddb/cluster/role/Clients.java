@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.replication.engine.EngineProcess;
 import java.util.concurrent.CompletionStage;
 
 /** The sessions that write to this node's engine, as far as a role must know of them. Thread-safe, does not block. */
@@ -25,4 +26,7 @@ public interface Clients {
      * between if the role was published before.
      */
     CompletionStage<Work> work();
+
+    /** They are about to write to {@code engine}, which comes to lead. This call alone may block, for one query. */
+    default void beforeWrites(EngineProcess engine) {}
 }

@@ -157,6 +157,7 @@ final class Promotion {
                 next = Step.OPEN_FOR_WRITES;
             }
             case OPEN_FOR_WRITES -> {
+                parts.clients().beforeWrites(parts.engine());
                 opened = true;
                 engine.openForWrites();
                 next = Step.DONE;

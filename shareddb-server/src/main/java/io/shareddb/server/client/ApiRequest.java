@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param method of HTTP
  * @param path with its query, for example {@code /v1/nodes/node2/drain?dryRun=true}
- * @param body becomes JSON; null for none
+ * @param body becomes JSON, unless it is a {@code BodyPublisher}; null for none
  * @param headers beyond those of each request
  * @param limit until the answer begins
  */

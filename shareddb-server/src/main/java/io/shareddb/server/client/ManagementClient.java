@@ -121,6 +121,11 @@ public final class ManagementClient {
         if (request.body() == null) {
             return http.method(request.method(), BodyPublishers.noBody()).build();
         }
+        if (request.body() instanceof HttpRequest.BodyPublisher file) {
+            return http.header("Content-Type", "application/octet-stream")
+                    .method(request.method(), file)
+                    .build();
+        }
         try {
             return http.header("Content-Type", "application/json")
                     .method(request.method(), BodyPublishers.ofByteArray(JSON.writeValueAsBytes(request.body())))

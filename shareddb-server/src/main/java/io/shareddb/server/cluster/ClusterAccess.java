@@ -1,6 +1,7 @@
 package io.shareddb.server.cluster;
 
 import io.shareddb.cluster.role.RoleView;
+import io.shareddb.replication.restore.RestoreFence;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +47,11 @@ public interface ClusterAccess {
 
     /** Why this node, leading, must execute no more writes for now, in words for a client; empty: it may. */
     Optional<String> writesRefused();
+
+    /** Empty where nothing is ever restored. */
+    default Optional<RestoreFence> restoreFence() {
+        return Optional.empty();
+    }
 
     /**
      * A client has set global variables on this node's engine, which leads: makes them the cluster's.

@@ -1,5 +1,6 @@
 package io.shareddb.server.config;
 
+import io.shareddb.api.backup.BackupSettings;
 import io.shareddb.cluster.storage.StorageLimits;
 import java.nio.file.Path;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param limits what clients may take
  * @param engine its engine
  * @param storage what it may take of its disk
+ * @param backups where and when they are made
  * @param logging where messages go
  * @param settings all of these as they were given
  */
@@ -30,6 +32,7 @@ public record NodeConfig(
         LimitsConfig limits,
         EngineConfig engine,
         StorageLimits storage,
+        BackupSettings backups,
         LoggingConfig logging,
         SettingSources settings) {
     /**
@@ -54,7 +57,18 @@ public record NodeConfig(
                 engine.memoryMegabytes(),
                 engine.cache());
         return new NodeConfig(
-                nodeName, dataDirectory, ports, cluster, trust, access, limits, other, storage, logging, settings);
+                nodeName,
+                dataDirectory,
+                ports,
+                cluster,
+                trust,
+                access,
+                limits,
+                other,
+                storage,
+                backups,
+                logging,
+                settings);
     }
 
     /**

@@ -49,6 +49,7 @@ final class NodeConfigReader {
                 limits(reader),
                 engine(reader),
                 StorageConfig.read(reader),
+                BackupConfig.read(reader, directory),
                 logging(reader),
                 reader.sources());
         reader.check();
@@ -69,6 +70,7 @@ final class NodeConfigReader {
                 limits(reader),
                 config.engine(),
                 config.storage(),
+                BackupConfig.read(reader, config.dataDirectory()),
                 config.logging().with(logging(reader).level()),
                 sources);
         reader.check(changed);
@@ -240,7 +242,7 @@ final class NodeConfigReader {
         String host = reader.text(Setting.DB_COMPONENT_NAME, HOST, "a name or address");
         int port = reader.port(Setting.DB_ENGINE_PORT);
         String relayHost = reader.text(Setting.RELAY_HOST, HOST, "a name or address");
-        for (Setting managed : List.of(Setting.ENGINE_BINARY, Setting.ENGINE_PORT, Setting.ENGINE_MEMORY_MEGABYTES)) {
+        for (Setting managed : List.of(Setting.ENGINE_PORT, Setting.ENGINE_MEMORY_MEGABYTES)) {
             if (!host.isEmpty() && reader.given(managed)) {
                 reader.problem(managed, "empty: DB_COMPONENT_NAME says that somebody else runs the engine");
             }

@@ -71,6 +71,19 @@ public enum Setting {
     DISK_WARN("2GB", "free space of DATA_DIR below which the node warns and keeps no more history than it must"),
     DISK_REFUSE("512MB", "free space of DATA_DIR below which writes are refused"),
 
+    BACKUP_DIR("", "directory of this node's backups; default: dumps in DATA_DIR"),
+    BACKUP_AT("off", "times of day in UTC at which a backup is made, such as 03:00 or 03:00,15:00; or off"),
+    BACKUP_VERIFY("true", "whether each scheduled backup is loaded into a scratch engine and checked"),
+    BACKUP_KEEP("7", "how many scheduled backups are kept"),
+    BACKUP_KEEP_AGE("365d", "how long scheduled backups are kept"),
+    BACKUP_KEEP_SIZE("1TB", "how large all scheduled backups together may become"),
+    BACKUP_KEY("", "passphrase that encrypts backups, the same on every node; default: no encryption"),
+    BACKUP_TARGET("", "s3://bucket/prefix, which gets a copy of each backup"),
+    BACKUP_S3_ENDPOINT("", "URL of an S3-compatible server; default: Amazon S3"),
+    BACKUP_S3_REGION("us-east-1", "region of the bucket"),
+    BACKUP_S3_ACCESS_KEY("", "access key id for the bucket"),
+    BACKUP_S3_SECRET_KEY("", "secret access key for the bucket"),
+
     WHITELIST("127.0.0.1", "addresses and networks (CIDR) that clients may connect from, separated by commas"),
     FLUX_API("https://api.runonflux.io", "where FluxOS is asked"),
     AUTH_MASTER_ONLY("false", "whether only the leader's node admits clients; the others name it"),
@@ -105,7 +118,7 @@ public enum Setting {
     DB_COMPONENT_NAME("", "host of an engine that somebody else runs; default: the node runs its engine"),
     DB_ENGINE_PORT("3306", "port of an engine that somebody else runs"),
     RELAY_HOST("", "address under which such an engine reaches this node; default: where its connections come from"),
-    ENGINE_BINARY("", "mariadbd or mysqld to run; default: the one that comes with Shared DB"),
+    ENGINE_BINARY("", "mariadbd or mysqld to run, also as scratch engine; default: the one that comes with Shared DB"),
     ENGINE_JAR("", "jar with an engine to unpack; default: the one for this platform that comes with Shared DB"),
     ENGINE_PORT("", "port of the managed engine on 127.0.0.1; default: a free one, kept in DATA_DIR"),
     ENGINE_MEMORY_MEGABYTES("128", "memory of the managed engine for InnoDB's cache"),
@@ -120,6 +133,11 @@ public enum Setting {
     public static final String PREFIX = "SHAREDDB_";
 
     private static final Set<Setting> CHANGEABLE = EnumSet.of(
+            BACKUP_AT,
+            BACKUP_VERIFY,
+            BACKUP_KEEP,
+            BACKUP_KEEP_AGE,
+            BACKUP_KEEP_SIZE,
             WHITELIST,
             READ_CONSISTENCY,
             MAX_CONNECTIONS,
@@ -161,7 +179,11 @@ public enum Setting {
 
     /** Whether its value must not be shown. */
     public boolean secret() {
-        return this == DB_INIT_PASS || this == CLUSTER_SECRET || this == CLUSTER_SECRET_PREVIOUS;
+        return this == DB_INIT_PASS
+                || this == CLUSTER_SECRET
+                || this == CLUSTER_SECRET_PREVIOUS
+                || this == BACKUP_KEY
+                || this == BACKUP_S3_SECRET_KEY;
     }
 
     /** Whether it can be changed while nodes run, for all of them at once. */

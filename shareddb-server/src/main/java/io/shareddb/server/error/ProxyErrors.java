@@ -142,6 +142,11 @@ public final class ProxyErrors {
                         + " else as soon as there is room");
     }
 
+    public static ErrPacket restoring() {
+        return new ErrPacket(
+                1290, "HY000", "A restore is being applied; nothing was executed. Try again when it is done");
+    }
+
     public static ErrPacket engineUnreachable(String where, String cause) {
         return new ErrPacket(
                 OPTION_PREVENTS,

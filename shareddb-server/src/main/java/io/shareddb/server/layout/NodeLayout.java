@@ -10,6 +10,8 @@ import java.nio.file.Path;
  * log/           the replicated log's segments
  * archive/       the committed history's indexes
  * files/         the only place where SQL may read and write files (secure_file_priv)
+ * dumps/         backups, unless BACKUP_DIR names another place
+ * scratch/       temporary engines of restores and branches
  * former/        log and indexes that were given up, until their successors are whole
  * operator.pid   the operator's process id, locked while it runs
  * engine.pid     the engine's process id
@@ -45,6 +47,14 @@ public record NodeLayout(Path directory) {
 
     public Path files() {
         return directory.resolve("files");
+    }
+
+    public Path dumps() {
+        return directory.resolve("dumps");
+    }
+
+    public Path scratch() {
+        return directory.resolve("scratch");
     }
 
     public Path former() {

@@ -1,13 +1,17 @@
 package io.shareddb.server.management;
 
 import com.mysql.cj.jdbc.Driver;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.api.data.SqlConnections;
 import io.shareddb.api.data.SqlSession;
 import io.shareddb.api.endpoint.Caller;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
+import io.shareddb.replication.engine.Credentials;
+import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.server.access.ApiLogin;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
@@ -27,7 +31,7 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
     private static final int PATIENCE_SECONDS = 5;
     private static final int WATCH_THREADS = 2;
 
-    private final String url;
+    private final InetSocketAddress endpoint;
     private final ApiLogin login;
     private final Naming naming;
     private final Driver driver;
@@ -54,7 +58,9 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
      * @param login lets the API in there
      */
     public ProxySqlConnections(InetSocketAddress endpoint, ApiLogin login, Naming naming) {
-        this.url = "jdbc:mysql://" + host(endpoint.getAddress()) + ":" + endpoint.getPort() + "/";
+        InetAddress bound = endpoint.getAddress();
+        this.endpoint = new InetSocketAddress(
+                bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound, endpoint.getPort());
         this.login = login;
         this.naming = naming;
         watch.setRemoveOnCancelPolicy(true);
@@ -65,15 +71,19 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         }
     }
 
-    /** Who listens everywhere is at this machine's loopback address as well. */
-    private static String host(InetAddress bound) {
-        InetAddress address = bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound;
-        String text = address.getHostAddress();
-        return text.contains(":") ? "[" + text + "]" : text;
+    /** A session of the cluster itself, for rows of any size. It does not count toward the limit of sessions. */
+    public BulkConnection openBulk() throws IOException {
+        return BulkConnection.open(
+                endpoint, new Credentials(ApiLogin.CLUSTER, login.key()), login.attributes("127.0.0.1", false));
     }
 
     @Override
     public SqlSession open(Caller caller, Options options) throws SQLException {
+        return open(endpoint, caller, options);
+    }
+
+    /** The same at another server of this machine, which cannot tell the origin of results. */
+    public SqlSession open(InetSocketAddress server, Caller caller, Options options) throws SQLException {
         try {
             if (!free.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
                 throw new ProblemException(Problem.busy(
@@ -84,19 +94,22 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
             throw new ProblemException(Problem.unavailable("this node stops"));
         }
         try {
-            Connection connection = connect(caller, options.database(), !options.write());
+            Connection connection = connect(server, caller, options.database(), !options.write());
             LargeRowGuard guard = LargeRowGuard.install(connection, largeRows);
-            return new ProxySqlSession(connection, naming, options, watch, () -> connect(caller, "", false), () -> {
-                guard.release();
-                free.release();
-            });
+            return new ProxySqlSession(
+                    connection, naming, options, watch, () -> connect(server, caller, "", false), () -> {
+                        guard.release();
+                        free.release();
+                    });
         } catch (SQLException | RuntimeException e) {
             free.release();
             throw e;
         }
     }
 
-    private Connection connect(Caller caller, String database, boolean readOnly) throws SQLException {
+    private Connection connect(InetSocketAddress server, Caller caller, String database, boolean readOnly)
+            throws SQLException {
+        String url = "jdbc:mysql://" + NetUtil.toSocketAddressString(server) + "/";
         Properties properties = new Properties();
         Caller.Login account = caller.login();
         properties.setProperty("user", account == null ? ApiLogin.CLUSTER : account.user());

@@ -22,6 +22,7 @@ final class SettingList {
             new Group("Addresses", Setting.ADVERTISE_HOST),
             new Group("Cluster", Setting.CLIENT_APPNAME),
             new Group("Storage", Setting.DISK_REFUSE),
+            new Group("Backups", Setting.BACKUP_S3_SECRET_KEY),
             new Group("Clients", Setting.LEADER_WAIT),
             new Group("Limits for clients", Setting.ENGINE_IDLE_TIMEOUT),
             new Group("Engine", Setting.ENGINE_CACHE),
@@ -63,7 +64,8 @@ final class SettingList {
             case READ_CONSISTENCY -> List.of("eventual", "session", "node", "strong");
             case STALE_READS -> List.of("refuse", "allow");
             case LOG_LEVEL -> List.of("ERROR", "WARN", "INFO", "DEBUG");
-            case CLUSTER_TLS, AUTH_MASTER_ONLY, SECRETS_BY_ADDRESS, METRICS_LOGIN -> List.of("true", "false");
+            case CLUSTER_TLS, AUTH_MASTER_ONLY, SECRETS_BY_ADDRESS, METRICS_LOGIN, BACKUP_VERIFY ->
+                List.of("true", "false");
             default -> null;
         };
     }

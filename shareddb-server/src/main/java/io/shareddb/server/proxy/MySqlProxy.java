@@ -11,6 +11,7 @@ import io.shareddb.cluster.role.Clients;
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.protocol.transport.EventLoops;
+import io.shareddb.replication.engine.EngineProcess;
 import io.shareddb.server.access.Accounts;
 import io.shareddb.server.access.ApiLogin;
 import io.shareddb.server.access.FailedLogins;
@@ -208,6 +209,11 @@ public final class MySqlProxy implements AutoCloseable {
     public Clients clients() {
         WorkCount work = new WorkCount(context.sessions());
         return new Clients() {
+            @Override
+            public void beforeWrites(EngineProcess engine) {
+                context.cluster().restoreFence().ifPresent(fence -> fence.inspect(engine.access()));
+            }
+
             @Override
             public int writers() {
                 return context.metrics().writers().take();

@@ -17,7 +17,7 @@ public final class DumpedClusterTables {
     /** As mariadb-dump and mysqldump write them. A table that is named with its database does not match. */
     private static final Pattern STATEMENT = Pattern.compile(
             "(?:DROP TABLE IF EXISTS|CREATE TABLE|LOCK TABLES|/\\*!40000 ALTER TABLE|(?:INSERT|REPLACE)[ A-Z]* INTO)"
-                    + " `(?:tokens|logouts|requests|audit|audit_head)`(?!\\.)");
+                    + " `(?:tokens|logouts|requests|audit|audit_head|restore_steps)`(?!\\.)");
 
     private DumpedClusterTables() {}
 

@@ -5,6 +5,8 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.replication.restore.RestoreFence;
+import io.shareddb.server.access.ApiLogin;
 import io.shareddb.server.access.SessionLogin;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.backend.ConnectionRole;
@@ -134,9 +136,21 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         if (link == ConnectionRole.READER) {
             return reads.staleRefusal(request, session.state());
         }
+        if (view.writable() && isFenced(request)) {
+            return Optional.of(ProxyErrors.restoring());
+        }
         return view.writable() && request.grows()
                 ? context.cluster().writesRefused().map(ProxyErrors::diskFull)
                 : Optional.empty();
+    }
+
+    /** A restore keeps all writers out but the cluster itself. Open transactions may end. */
+    private boolean isFenced(Request request) {
+        return context.cluster().restoreFence().filter(RestoreFence::isClosed).isPresent()
+                && request.mayWrite()
+                && session.login()
+                        .filter(login -> login.holder().account().user().equals(ApiLogin.CLUSTER))
+                        .isEmpty();
     }
 
     /** A read that must see everything asks first how much that is. */

@@ -118,6 +118,16 @@ final class Request {
         return command >= 0 && form != null && statement.grows();
     }
 
+    /** The same, or it may drop something. */
+    boolean mayWrite() {
+        return grows()
+                || (command >= 0
+                        && form != null
+                        && statement.kind() == Statement.Kind.UPKEEP
+                        && statement.clears().isEmpty()
+                        && statement.settings().isEmpty());
+    }
+
     /** It goes on with what an earlier command began, on that one's connection: it sees what that saw. */
     boolean continues() {
         return command == CommandCode.STMT_FETCH || command == CommandCode.STMT_RESET;

@@ -223,7 +223,7 @@ components:
         write: {type: boolean, default: false}
         limit: {type: integer, minimum: 0, description: "Rows at most, 0 for all. Without it 1000 in one document, else all."}
         timeoutSeconds: {type: integer, minimum: 1, maximum: 3600, default: 60}
-        atSeq: {type: [string, "null"], description: Not supported yet}
+        atSeq: {type: [string, "null"], description: Reads the state of this transaction in a scratch engine. Needs the scope admin.}
     QueryResult:
       type: object
       required: [columns, rows, truncated, millis, node, role, seq]
@@ -235,5 +235,5 @@ components:
         insertId: {type: [string, "null"]}
         millis: {type: number}
         node: {type: string, description: Whose engine executed it}
-        role: {enum: [leader, follower]}
+        role: {enum: [leader, follower, branch]}
         seq: {$ref: "#/components/schemas/Seq"}

@@ -10,7 +10,10 @@ import picocli.CommandLine.Option;
 
 /** A command that changes the cluster or a node: it can say before what that would do, and wait until it is done. */
 abstract class ChangeCommand extends ClusterCommand {
-    @Option(names = "--dry-run", order = 80, description = "Only say what would happen and what stands against it.")
+    @Option(
+            names = {"--dry-run", "--preview"},
+            order = 80,
+            description = "Only say what would happen and what stands against it.")
     private boolean dryRun;
 
     @Option(names = "--wait", order = 81, description = "Show how far it is, and end when it is done.")
@@ -25,6 +28,9 @@ abstract class ChangeCommand extends ClusterCommand {
     /** Called before the request is sent; whoever destroys something asks. */
     void confirm(Output output) {}
 
+    /** Prints what a preview has beside its checks. */
+    void showDetails(JsonNode preview, Output output) {}
+
     /** Whether it may take long, so that people say whether they wait. */
     boolean isLong() {
         return false;
@@ -37,7 +43,15 @@ abstract class ChangeCommand extends ClusterCommand {
     @Override
     final int run(ManagementClient cluster, Output output) throws InterruptedException {
         if (dryRun) {
-            return report(cluster.call(request().with("dryRun", true)), output);
+            JsonNode preview = cluster.call(request().with("dryRun", true));
+            if (preview.has("operation")) {
+                JsonNode done = new OperationWatch(cluster, output.terminal()).awaitDone(preview.path("operation"));
+                preview = cluster.call(
+                        ApiRequest.get("/v1/previews/" + done.at("/result/id").asText()));
+            }
+            int exitCode = report(preview, output);
+            showDetails(preview, output);
+            return exitCode;
         }
         confirm(output);
         JsonNode answer = cluster.call(

@@ -43,9 +43,20 @@ final class StatusCommand extends ClusterCommand {
         JsonNode answer = cluster.call(ApiRequest.get("/v1/cluster"));
         if (output.forPeople()) {
             output.terminal().print(ClusterSummary.of(answer, output.terminal()));
+            printCoverage(cluster, output);
         } else {
             output.list(answer, answer.path("nodes"), ClusterSummary.NODES);
         }
         return ClusterSummary.led(answer) ? ExitCodes.OK : ExitCodes.UNREACHABLE;
+    }
+
+    private static void printCoverage(ManagementClient cluster, Output output) throws InterruptedException {
+        String text;
+        try {
+            text = BackupCommand.summary(cluster.call(ApiRequest.get("/v1/backups")));
+        } catch (ApiException | UnreachableException e) {
+            text = "The backups are not known: " + e.getMessage();
+        }
+        output.terminal().print(System.lineSeparator() + text);
     }
 }

@@ -1,0 +1,162 @@
+package io.shareddb.api.backup;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.api.backup.store.BackupCatalog;
+import io.shareddb.api.backup.store.DirectoryStore;
+import io.shareddb.api.backup.store.S3Store;
+import io.shareddb.api.data.SqlConnections;
+import io.shareddb.api.data.SqlSession;
+import io.shareddb.api.endpoint.Caller;
+import io.shareddb.api.endpoint.Endpoint;
+import io.shareddb.api.endpoint.EndpointGroup;
+import io.shareddb.api.endpoint.NodeRequests;
+import io.shareddb.api.endpoint.Scope;
+import io.shareddb.api.http.Problem;
+import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.management.OperationEndpoints;
+import io.shareddb.api.monitoring.ClusterMonitor;
+import io.shareddb.replication.engine.EngineAccess;
+import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.scratch.ScratchEngine;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Backups, restores, branches and queries of the past on one node. Thread-safe. */
+public final class BackupFeature implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(BackupFeature.class);
+    private static final long TICK_MILLIS = 250;
+
+    private final BackupHost host;
+    private final Timeline timeline;
+    private final PastStates states;
+    private final PastStateCache cache;
+    private final List<EndpointGroup> endpoints;
+    private final ScheduledExecutorService threads =
+            Executors.newScheduledThreadPool(2, new DefaultThreadFactory("backups", true));
+
+    private interface Chore {
+        void run() throws IOException;
+    }
+
+    /**
+     * Deletes what an earlier process has left, and starts the schedule.
+     *
+     * @param changeSettings {@code PATCH /v1/config}
+     */
+    public BackupFeature(
+            BackupHost host,
+            ClusterMonitor monitor,
+            NodeRequests nodes,
+            OperationEndpoints operations,
+            Endpoint changeSettings) {
+        this.host = host;
+        DirectoryStore directory =
+                new DirectoryStore(monitor.own().name(), host.settings().directory());
+        deleteLeftovers(directory, host.scratchDirectory());
+        timeline = new Timeline(
+                host,
+                new BackupCatalog(directory, host.settings().bucket().map(S3Store::new), nodes, monitor::name),
+                monitor);
+        states = new PastStates(host);
+        cache = new PastStateCache(states);
+        Backups backups = new Backups(timeline, states);
+        Restores restores = new Restores(timeline, cache, backups);
+        Branches branches = new Branches(states, directory.name());
+        BackupEndpoints files = new BackupEndpoints(timeline, backups, operations, changeSettings);
+        endpoints = List.of(files, new RestoreEndpoints(timeline, restores, branches, operations));
+        BackupScheduler scheduler = new BackupScheduler(timeline, files);
+        repeat("complete a restore", restores::recover);
+        repeat("keep the schedule of backups", () -> {
+            branches.deleteExpired(Instant.now());
+            cache.dropExpired();
+            scheduler.tick(Instant.now());
+        });
+    }
+
+    private static void deleteLeftovers(DirectoryStore directory, Path scratch) {
+        try {
+            ScratchEngine.deleteLeftovers(scratch);
+            directory.deleteUnfinished();
+        } catch (IOException | EngineException e) {
+            log.warn("cannot delete what unfinished backups and restores have left: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void repeat(String purpose, Chore chore) {
+        AtomicReference<String> lastFailure = new AtomicReference<>("");
+        Runnable attempt = () -> {
+            try {
+                chore.run();
+                lastFailure.set("");
+            } catch (IOException | RuntimeException e) {
+                if (!lastFailure.getAndSet(e.toString()).equals(e.toString())) {
+                    log.warn("cannot {} now: {}", purpose, e.toString());
+                }
+            }
+        };
+        var unused = threads.scheduleWithFixedDelay(attempt, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    public List<EndpointGroup> endpoints() {
+        return endpoints;
+    }
+
+    /** Read-only sessions on the state of {@code seq}. That has no accounts, so it is for administrators. */
+    public SqlConnections at(String seq) {
+        return (caller, options) -> {
+            if (!caller.scope().includes(Scope.ADMIN)) {
+                throw new ProblemException(Problem.forbidden("a query of the past needs the scope admin"));
+            }
+            PastStateCache.Lease lease = lease(seq);
+            try {
+                EngineAccess engine = lease.state().engine().access();
+                Caller reader = new Caller(
+                        caller.name(),
+                        Scope.READ,
+                        caller.address(),
+                        new Caller.Login(lease.reader().user(), lease.reader().password()));
+                SqlSession session = host.connect(
+                        new InetSocketAddress(engine.host(), engine.port()),
+                        reader,
+                        new SqlConnections.Options(options.database(), false, "", options.limit()));
+                return new PastSqlSession(
+                        session,
+                        new SqlSession.Origin(timeline.monitor().own().name(), "branch", seq),
+                        lease,
+                        new AtomicBoolean());
+            } catch (SQLException | RuntimeException e) {
+                lease.close();
+                throw e;
+            }
+        };
+    }
+
+    private PastStateCache.Lease lease(String seq) {
+        try {
+            return Job.run(host, Optional.empty(), job -> cache.lease(timeline.atSeq(seq), job));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ProblemException(Problem.unavailable("this node stops"));
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        states.close();
+    }
+}

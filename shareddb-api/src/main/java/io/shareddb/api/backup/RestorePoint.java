@@ -1,0 +1,35 @@
+package io.shareddb.api.backup;
+
+import io.shareddb.api.backup.store.Backup;
+import io.shareddb.api.backup.store.StoredBackup;
+import io.shareddb.replication.scratch.LogReplay;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state of the past, and the way to it.
+ *
+ * @param base is loaded first; empty if the log begins with an empty database
+ * @param seq empty for a dump or a backup of another cluster
+ */
+record RestorePoint(Optional<StoredBackup> base, Optional<LogReplay> replay, OptionalLong seq, Instant time) {
+    /** For people; equal for equal states. */
+    String label() {
+        return base.filter(stored -> replay.isEmpty())
+                .map(stored -> "backup " + stored.backup().id())
+                .orElseGet(() -> "transaction " + seq.orElseThrow());
+    }
+
+    /** Whether it has all databases. */
+    boolean isWhole() {
+        return base.filter(stored -> stored.backup().kind() == Backup.Kind.uploaded)
+                .isEmpty();
+    }
+
+    @Nullable
+    String seqText() {
+        return seq.isPresent() ? String.valueOf(seq.getAsLong()) : null;
+    }
+}

@@ -1,0 +1,62 @@
+paths:
+  /listbackups:
+    get:
+      deprecated: true
+      summary: Use GET /v1/backups
+      operationId: originalListBackups
+      responses:
+        "200":
+          description: Each has fileName, fileSize and createdDateTime
+          content: {application/json: {schema: {type: array, items: {type: object}}}}
+  /getbackupfile/{id}:
+    get:
+      deprecated: true
+      summary: "Use GET /v1/backups/{id}/file"
+      operationId: originalDownloadBackup
+      parameters: [{$ref: "#/components/parameters/BackupId"}]
+      responses:
+        "200": {description: The file, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+  /upload-sql:
+    post:
+      deprecated: true
+      summary: "Use POST /v1/backups/upload. The body is a dump, or a multipart form with one in sqlFile"
+      operationId: originalUploadBackup
+      parameters: [{$ref: "#/components/parameters/DryRun"}, {name: name, in: query, schema: {type: string}}, {name: database, in: query, schema: {type: string}}]
+      requestBody: {content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+      responses: {"200": {$ref: "#/components/responses/OriginalDone"}}
+  /generatebackup:
+    post:
+      deprecated: true
+      summary: "Use POST /v1/backups"
+      operationId: originalCreateBackup
+      parameters: [{$ref: "#/components/parameters/DryRun"}]
+      responses: {"200": {$ref: "#/components/responses/OriginalDone"}}
+  /deletebackup:
+    post:
+      deprecated: true
+      summary: "Use DELETE /v1/backups/{id}"
+      operationId: originalDeleteBackup
+      parameters: [{$ref: "#/components/parameters/DryRun"}]
+      requestBody: {content: {application/json: {schema: {type: object, properties: {filename: {type: string}}}}}}
+      responses: {"200": {$ref: "#/components/responses/OriginalDone"}}
+  /executebackup:
+    post:
+      deprecated: true
+      summary: "Use POST /v1/backups/{id}/restore"
+      operationId: originalRestoreBackup
+      parameters: [{$ref: "#/components/parameters/DryRun"}]
+      requestBody: {content: {application/json: {schema: {type: object, properties: {filename: {type: string}}}}}}
+      responses: {"200": {$ref: "#/components/responses/OriginalDone"}}
+  /rollback:
+    post:
+      deprecated: true
+      summary: "Use POST /v1/rollback"
+      operationId: originalRollBack
+      parameters: [{$ref: "#/components/parameters/DryRun"}]
+      requestBody: {content: {application/json: {schema: {type: object, properties: {seqNo: {type: integer}}}}}}
+      responses: {"200": {$ref: "#/components/responses/OriginalDone"}}
+components:
+  responses:
+    OriginalDone:
+      description: The status OK, and the operation if one was started
+      content: {application/json: {schema: {type: object}}}
