@@ -59,8 +59,8 @@ final class Backups {
     /** Dumps this node's engine, and tells the cluster's events how it went. */
     StoredBackup create(Order order, boolean verify, Job job) throws IOException, InterruptedException {
         try {
-            StoredBackup stored = local(dump(order, job));
-            stored = copyToBucket(verify ? verify(stored, job) : stored, job);
+            StoredBackup stored = copyToBucket(local(dump(order, job)), job);
+            stored = verify ? verify(stored, job) : stored;
             monitor.happened(
                     "backup",
                     "info",

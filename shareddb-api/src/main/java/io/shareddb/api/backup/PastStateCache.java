@@ -64,7 +64,7 @@ final class PastStateCache {
         try {
             built = new Lease(
                     state, state.engine().addAccount("shareddb_reader", "SELECT, SHOW VIEW"), () -> leave(entry));
-            state.engine().execute("SET GLOBAL read_only=1");
+            state.engine().execute("SET GLOBAL TRANSACTION READ ONLY");
         } catch (EngineException e) {
             state.close();
             throw e;

@@ -128,8 +128,7 @@ public final class Restore {
     /** Waits for open transactions, and returns the last one. */
     private long lock(BulkConnection main, RestorePlan plan) throws IOException {
         workspace.report("waits for open transactions");
-        List<String> tables = new ArrayList<>(
-                plan.namesToLock());
+        List<String> tables = new ArrayList<>(plan.namesToLock());
         if (journaled) {
             tables.add(RestoreJournal.TABLE);
         }

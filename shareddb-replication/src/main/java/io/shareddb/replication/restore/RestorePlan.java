@@ -119,13 +119,16 @@ final class RestorePlan {
     }
 
     /** Those, and the sequences that their defaults name: the engine opens them for any insert. */
-List<String> namesToLock() {
-List<SchemaObject> affected = affectedTables();
-Stream<SchemaObject> sequences = live.objects(Kind.SEQUENCE).stream().filter(sequence -> affected.stream().anyMatch(table -> table.sql().contains(sequence.quoted())));
-return Stream.concat(affected.stream(), sequences).map(SchemaObject::quoted).toList();
-}
+    List<String> namesToLock() {
+        List<SchemaObject> affected = affectedTables();
+        Stream<SchemaObject> sequences = live.objects(Kind.SEQUENCE).stream().filter(sequence -> affected.stream()
+                .anyMatch(table -> table.sql().contains(sequence.quoted())));
+        return Stream.concat(affected.stream(), sequences)
+                .map(SchemaObject::quoted)
+                .toList();
+    }
 
-/** Whether one transaction is enough, whatever the rows are. */
+    /** Whether one transaction is enough, whatever the rows are. */
     boolean changesOnlyRows() {
         return created().isEmpty()
                 && dropped().isEmpty()

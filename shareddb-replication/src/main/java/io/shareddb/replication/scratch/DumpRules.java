@@ -27,7 +27,7 @@ final class DumpRules {
             pattern("(?:/\\*!50[01]\\d\\d )?(?:CREATE|ALTER|DROP|UPDATE|DELETE|TRUNCATE|RENAME|USE|LOCK|DO|SELECT)\\b"
                     + "|/\\*!40000 (?:ALTER|DROP)\\b");
 
-    private static final Pattern DYNAMIC = pattern("EXECUTE|CALL");
+    private static final Pattern DYNAMIC = pattern("(?:EXECUTE|CALL)(?!\\w)");
 
     private DumpRules() {}
 

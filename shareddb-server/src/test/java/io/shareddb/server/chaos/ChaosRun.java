@@ -229,6 +229,8 @@ final class ChaosRun {
                     FAIL_DISK,
                     JUMP_CLOCK -> true;
             case KILL_OPERATOR,
+                    BACKUP,
+                    RESTORE,
                     KILL_ENGINE,
                     KILL_BOTH,
                     KILL_MAJORITY,

@@ -33,6 +33,8 @@ enum FaultKind {
     TRANSFER("leadership is handed to another node, as somebody asks for"),
     DRAIN("a node is drained, and taken back later"),
     REMOVE("a follower is removed, loses all its files, and joins again as a new node"),
+    BACKUP("a node makes and verifies a backup, while the next faults go on"),
+    RESTORE("a database is rolled back; mostly, a process of a node is killed meanwhile"),
     FILL_DISK("all that is left of a node's disk is taken by somebody else, and given back later"),
     FAIL_DISK("a node's disk answers with errors to all that reads or writes it; later the node gets an empty one"),
     JUMP_CLOCK("a node's clock goes wrong by up to two days, forth or back, and right again later");

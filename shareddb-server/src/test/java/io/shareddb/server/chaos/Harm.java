@@ -126,6 +126,14 @@ final class Harm {
                     return true;
                 });
             }
+            case BACKUP -> nodes.send(node, "POST", "/v1/backups", "{\"verify\":true}");
+            case RESTORE -> {
+                InterruptedRestore restore = InterruptedRestore.start(nodes, random);
+                if (random.nextInt(4) > 0) {
+                    kill(random.nextBoolean() ? nodes.operatorPid(node) : nodes.enginePid(node));
+                }
+                return restore::assertWholeOrNothing;
+            }
             case FILL_DISK -> {
                 SmallDisk disk = nodes.disk(node);
                 disk.fill();

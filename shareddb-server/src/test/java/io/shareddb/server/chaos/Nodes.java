@@ -300,12 +300,7 @@ final class Nodes implements AutoCloseable {
 
     /** Asks for something that changes the cluster, and waits for it; fails if it was not done, or nobody answered. */
     void ask(int node, String method, String path, String body) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + uiPort(node) + path))
-                .timeout(ANSWER)
-                .header("Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        HttpResponse<String> answer = LocalClient.send(http, request, HttpResponse.BodyHandlers.ofString());
+        HttpResponse<String> answer = send(node, method, path, body);
         JsonNode operation = json.readTree(answer.body()).path("operation");
         for (long began = System.nanoTime();
                 operation.path("state").asText().equals("running") && System.nanoTime() - began < ANSWER.toNanos(); ) {
@@ -318,6 +313,17 @@ final class Nodes implements AutoCloseable {
                         && !operation.path("state").asText().equals("done"))) {
             throw new IOException(path + " " + body + ": " + answer.statusCode() + " " + answer.body() + operation);
         }
+    }
+
+    /** The same without waiting for an operation. */
+    HttpResponse<String> send(int node, String method, String path, String body)
+            throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + uiPort(node) + path))
+                .timeout(ANSWER)
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        return LocalClient.send(http, request, HttpResponse.BodyHandlers.ofString());
     }
 
     /** Every node's own words. */

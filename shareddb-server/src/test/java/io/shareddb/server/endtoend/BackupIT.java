@@ -159,7 +159,7 @@ class BackupIT {
         execute("DELETE FROM t");
         cluster.awaitHealthy(BackupClient.LIMIT);
         String at = "{'atSeq':'" + seq + "','sql':";
-        assertThat(backups.api().query(at + "'DELETE FROM past.t'}").text()).contains("denied");
+        assertThat(backups.api().query(at + "'DELETE FROM past.t'}").text()).contains("READ ONLY");
         assertThat(backups.api().query(at + "'SELECT COUNT(*) FROM past.t'}").text())
                 .contains("[[1000]]");
 

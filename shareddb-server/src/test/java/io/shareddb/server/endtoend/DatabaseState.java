@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /** The definitions and rows of a database, read by the driver and so independently of backups. Stateless. */
-final class DatabaseState {
+public final class DatabaseState {
     private static final List<String> PROGRAMS = List.of(
             "CONCAT_WS('|', trigger_name, action_order, action_statement, definer, sql_mode) FROM information_schema.triggers WHERE trigger_schema",
             "CONCAT_WS('|', routine_name, routine_definition, definer, sql_mode) FROM information_schema.routines WHERE routine_schema",
@@ -20,7 +20,7 @@ final class DatabaseState {
 
     private DatabaseState() {}
 
-    static List<String> of(Connection connection, String database) throws SQLException {
+    public static List<String> of(Connection connection, String database) throws SQLException {
         List<String> lines = new ArrayList<>();
         try (Statement statement = connection.createStatement()) {
             for (String programs : PROGRAMS) {

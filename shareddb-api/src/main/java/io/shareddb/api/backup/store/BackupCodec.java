@@ -113,7 +113,7 @@ public final class BackupCodec {
     /**
      * The SQL in a file. Damage may show only at its end, so nothing may rely on what was read before.
      *
-     * @throws DumpException also from reads, if the file is damaged or has another key
+     * @throws DumpException also from reads, if the file is damaged; a wrong key is no fault of the file
      */
     public InputStream decode(InputStream file) throws IOException {
         try {
@@ -152,9 +152,9 @@ public final class BackupCodec {
                     }
                 });
             }
-            throw new DumpException("the file is encrypted, and this node has no BACKUP_KEY");
+            throw new IOException("the file is encrypted, and this node has no BACKUP_KEY");
         } catch (PGPException | RuntimeException e) {
-            throw new DumpException("the file is encrypted with another key than BACKUP_KEY, or it is damaged", e);
+            throw new IOException("the file is encrypted with another key than BACKUP_KEY, or it is damaged", e);
         }
     }
 
