@@ -46,6 +46,8 @@ final class MySqlProgram implements EngineProgram {
                 "--tls-version=", // none: the proxy ends TLS
                 "--auto-generate-certs=OFF",
                 "--mysqlx=OFF",
+                // With the foreign keys of the SQL layer (9.6 on), REPLACE cascades on a replica but not on its source.
+                "--loose-innodb-native-foreign-keys=ON",
                 "--secure-file-priv=", // as on MariaDB
                 "--replica-max-allowed-packet=1G",
                 "--gtid-mode=ON",

@@ -52,6 +52,11 @@ final class EngineRequirements {
         if (version.contains("MariaDB") || !numbers.find() || !atLeast8026(numbers)) {
             throw new EngineException("the engine is '" + version + "' (expected: MySQL 8.0.26 or newer)");
         }
+        if (session.row("SHOW GLOBAL VARIABLES WHERE variable_name='innodb_native_foreign_keys' AND value='OFF'")
+                .isPresent()) {
+            log.warn("start the engine with innodb_native_foreign_keys=ON: without it, REPLACE on the parent of a"
+                    + " cascading foreign key deletes rows on followers that it keeps on the leader");
+        }
         List<String> problems = new ArrayList<>();
         if (!session.value("SELECT @@GLOBAL.log_bin").equals("1")) {
             problems.add("log_bin is OFF (expected: started without --skip-log-bin)");
