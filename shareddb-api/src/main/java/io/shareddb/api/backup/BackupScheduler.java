@@ -18,8 +18,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the backups of the schedule and deletes old ones, while this node leads. It remembers nothing that matters:
- * a backup is due if none is newer than the last time of the schedule. One thread.
+ * Starts the backups of the schedule and deletes old ones, while this node leads. A backup is due if none is newer than
+ * the last time of the schedule. Followers look too, so that the next leader knows of a backup whose node is down.
+ * One thread.
  */
 final class BackupScheduler {
     private static final Duration LOOK = Duration.ofMinutes(1);
@@ -30,6 +31,7 @@ final class BackupScheduler {
     private final BackupEndpoints endpoints;
     private @Nullable BackupSchedule known;
     private Instant nextLook = Instant.MIN;
+    private Instant lastMade = Instant.MIN;
     private Instant lastAttempt = Instant.MIN;
 
     BackupScheduler(Timeline timeline, BackupEndpoints endpoints) {
@@ -40,7 +42,7 @@ final class BackupScheduler {
     void tick(Instant now) throws IOException {
         BackupSchedule schedule = timeline.host().settings().schedule();
         Optional<Instant> due = schedule.previous(now);
-        if (due.isEmpty() || !timeline.host().leads()) {
+        if (due.isEmpty()) {
             return;
         }
         if (timeline.monitor().operations().stream()
@@ -58,8 +60,14 @@ final class BackupScheduler {
         List<StoredBackup> scheduled = timeline.catalog().list().items().stream()
                 .filter(item -> item.backup().kind() == Backup.Kind.scheduled && timeline.isOwn(item.backup()))
                 .toList();
-        boolean made = scheduled.stream().anyMatch(item -> !item.backup().time().isBefore(due.get()));
-        if (!made && (lastAttempt.isBefore(due.get()) || lastAttempt.plus(RETRY).isBefore(now))) {
+        if (scheduled.stream().anyMatch(item -> !item.backup().time().isBefore(due.get()))) {
+            lastMade = due.get();
+        }
+        if (!timeline.host().leads()) {
+            return;
+        }
+        if (lastMade.isBefore(due.get())
+                && (lastAttempt.isBefore(due.get()) || lastAttempt.plus(RETRY).isBefore(now))) {
             byte[] body = JsonResponses.json(Map.of("scheduled", true, "verify", schedule.verify()));
             endpoints.create(new Request(CALLER, Map.of(), Map.of(), new ByteArrayInputStream(body)));
             lastAttempt = now;

@@ -91,7 +91,7 @@ final class Branches {
     }
 
     private void end(Predicate<Running> which) {
-        for (Running one : running) {
+        for (Running one : List.copyOf(running)) {
             if (which.test(one) && running.remove(one)) {
                 one.state().close();
                 free.release();

@@ -37,6 +37,9 @@ final class PastStates implements AutoCloseable {
 
     /** A writable state, for the caller alone. */
     PastState build(RestorePoint point, Job job) throws IOException, InterruptedException {
+        if (!point.canBeBuilt()) {
+            throw Timeline.notCovered("no backup was found from which the log leads to " + point.label());
+        }
         job.workspace().report("starts a scratch engine");
         ScratchEngine engine = start();
         try {

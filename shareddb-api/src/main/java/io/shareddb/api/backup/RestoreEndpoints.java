@@ -72,7 +72,7 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
     private Response restore(Request request, String kind, RestorePoint point, JsonNode names)
             throws InterruptedException {
         List<String> only = names.valueStream().map(JsonNode::asText).toList();
-        var unused = timeline.host().scratchProgram();
+
         if (request.dryRun()) {
             return preview(request, point, only);
         }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A state of the past, and the way to it.
  *
  * @param base is loaded first; empty if the log begins with an empty database
+ * @param replay follows it; if both are empty, only the inverse of the log leads to this state
  * @param seq empty for a dump or a backup of another cluster
  */
 record RestorePoint(Optional<StoredBackup> base, Optional<LogReplay> replay, OptionalLong seq, Instant time) {
@@ -20,6 +21,15 @@ record RestorePoint(Optional<StoredBackup> base, Optional<LogReplay> replay, Opt
         return base.filter(stored -> replay.isEmpty())
                 .map(stored -> "backup " + stored.backup().id())
                 .orElseGet(() -> "transaction " + seq.orElseThrow());
+    }
+
+    /** Whether the log has everything that happened since. */
+    boolean isInLog() {
+        return replay.isPresent() || base.isEmpty();
+    }
+
+    boolean canBeBuilt() {
+        return replay.isPresent() || base.isPresent();
     }
 
     /** Whether it has all databases. */

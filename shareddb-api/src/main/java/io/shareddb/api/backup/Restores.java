@@ -2,7 +2,11 @@ package io.shareddb.api.backup;
 
 import io.shareddb.api.backup.store.Backup;
 import io.shareddb.api.endpoint.Preview;
+import io.shareddb.replication.restore.LogRollback;
+import io.shareddb.replication.restore.NotInvertibleException;
 import io.shareddb.replication.restore.Restore;
+import io.shareddb.replication.restore.RestorePreview;
+import io.shareddb.replication.restore.RestoreResult;
 import io.shareddb.replication.restore.RestoreScope;
 import io.shareddb.replication.restore.TableChange;
 import java.io.IOException;
@@ -13,9 +17,13 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Previews and applies restores, on the leader. Thread-safe; blocks. */
 final class Restores {
+    private static final Logger log = LoggerFactory.getLogger(Restores.class);
+
     /** A rough figure for the estimate, from {@code bench/backup.py}. */
     private static final double ROWS_PER_SECOND = 50_000;
 
@@ -29,6 +37,7 @@ final class Restores {
     private final PastStateCache cache;
     private final Backups backups;
     private final ReentrantLock restoring = new ReentrantLock();
+    private final ReentrantLock inverting = new ReentrantLock();
 
     private final Deque<Previewed> previews = new ConcurrentLinkedDeque<>(); // newest first
 
@@ -66,47 +75,90 @@ final class Restores {
     }
 
     Previewed preview(RestorePoint point, List<String> only, Job job) throws IOException, InterruptedException {
-        try (PastStateCache.Lease lease = cache.lease(point, job)) {
-            long begun = System.nanoTime();
-            Restore.Changes changes = restore(point, lease, only, job).preview();
-            double seconds = (System.nanoTime() - begun) / 1e9
-                    + changes.tables().stream().mapToLong(TableChange::rows).sum() / ROWS_PER_SECOND;
-            Preview checks = checks(changes, lease.state().note());
-            Long since = point.seq().isPresent()
-                    ? Long.valueOf(
-                            host.archive().committed().seq() - point.seq().getAsLong())
-                    : null;
-            Previewed preview = new Previewed(
-                    UUID.randomUUID().toString(),
-                    checks.allowed(),
-                    first(checks.checks()),
-                    point.seqText(),
-                    point.time().toString(),
-                    since,
-                    Math.ceil(seconds),
-                    first(changes.tables()),
-                    first(changes.definitions()));
-            previews.addFirst(preview);
-            if (previews.size() > PREVIEWS_KEPT) {
-                previews.pollLast();
-            }
-            return preview;
+        long begun = System.nanoTime();
+        Optional<RestorePreview> quick = fromLog(point, only, job, LogRollback::preview);
+        if (quick.isPresent()) {
+            return keep(
+                    point,
+                    quick.get(),
+                    new Preview.Builder().ok("Only rows have changed, so the log is enough."),
+                    begun);
         }
+        try (PastStateCache.Lease lease = cache.lease(point, job)) {
+            long built = System.nanoTime();
+            Preview.Builder checks = new Preview.Builder();
+            lease.state().note().ifPresent(checks::warn);
+            return keep(point, restore(point, lease, only, job).preview(), checks, built);
+        }
+    }
+
+    private interface Attempt<T> {
+        T with(LogRollback rollback) throws IOException;
+    }
+
+    /** Empty if a scratch engine is needed. One at a time, for its memory. */
+    private <T> Optional<T> fromLog(RestorePoint point, List<String> only, Job job, Attempt<T> attempt)
+            throws IOException, InterruptedException {
+        if (!point.isInLog()) {
+            return Optional.empty();
+        }
+        inverting.lockInterruptibly();
+        try {
+            return Optional.of(attempt.with(new LogRollback(
+                    host.restoreTarget(),
+                    host.archive(),
+                    point.seq().orElseThrow(),
+                    new RestoreScope(only, true),
+                    job.workspace())));
+        } catch (NotInvertibleException e) {
+            if (!point.canBeBuilt()) {
+                throw Timeline.notCovered(
+                        "no backup leads to " + point.label() + ", and the log alone is not enough: " + e.getMessage());
+            }
+            log.info("{} needs a scratch engine: {}", point.label(), e.getMessage());
+            return Optional.empty();
+        } finally {
+            inverting.unlock();
+        }
+    }
+
+    private Previewed keep(RestorePoint point, RestorePreview changes, Preview.Builder notes, long begunNanos)
+            throws InterruptedException {
+        double seconds = (System.nanoTime() - begunNanos) / 1e9
+                + changes.tables().stream().mapToLong(TableChange::rows).sum() / ROWS_PER_SECOND;
+        Preview checks = checks(changes, notes);
+        Long since = point.seq().isPresent()
+                ? Long.valueOf(host.archive().committed().seq() - point.seq().getAsLong())
+                : null;
+        Previewed preview = new Previewed(
+                UUID.randomUUID().toString(),
+                checks.allowed(),
+                first(checks.checks()),
+                point.seqText(),
+                point.time().toString(),
+                since,
+                Math.ceil(seconds),
+                first(changes.tables()),
+                first(changes.definitions()));
+        previews.addFirst(preview);
+        if (previews.size() > PREVIEWS_KEPT) {
+            previews.pollLast();
+        }
+        return preview;
     }
 
     Optional<Previewed> findPreview(String id) {
         return previews.stream().filter(preview -> preview.id().equals(id)).findFirst();
     }
 
-    private Preview checks(Restore.Changes changes, Optional<String> note) throws InterruptedException {
-        Preview.Builder checks = new Preview.Builder();
+    private Preview checks(RestorePreview changes, Preview.Builder checks) throws InterruptedException {
         changes.checks().obstacles().forEach(checks::error);
         if (Math.max(changes.tables().size(), changes.definitions().size()) > MAX_LISTED) {
             checks.warn(changes.tables().size() + " tables and "
                     + changes.definitions().size() + " definitions change. The first " + MAX_LISTED + " are listed.");
         }
         changes.checks().warnings().forEach(checks::warn);
-        note.ifPresent(checks::warn);
+
         if (changes.tables().isEmpty() && changes.definitions().isEmpty()) {
             checks.ok("Nothing differs.");
         } else if (changes.onlyRows()) {
@@ -125,12 +177,13 @@ final class Restores {
         if (!restoring.tryLock()) {
             throw new IOException("another restore is under way");
         }
-        try (PastStateCache.Lease lease = cache.lease(point, job)) {
+        try {
             recover();
             if (!canBeUndone()) {
                 backups.create(new Backups.Order("before-restore", Backup.Kind.manual, by), false, job);
             }
-            Restore.Result result = restore(point, lease, only, job).apply(job::commit);
+            Optional<RestoreResult> quick = fromLog(point, only, job, rollback -> rollback.apply(job::commit));
+            RestoreResult result = quick.isPresent() ? quick.get() : fromScratchEngine(point, only, job);
             timeline.monitor()
                     .happened(
                             "restore",
@@ -148,6 +201,14 @@ final class Restores {
         } finally {
             restoring.unlock();
             cache.dropIdle(0);
+        }
+    }
+
+    private RestoreResult fromScratchEngine(RestorePoint point, List<String> only, Job job)
+            throws IOException, InterruptedException {
+        recover(); // the attempt with the log may have dropped triggers
+        try (PastStateCache.Lease lease = cache.lease(point, job)) {
+            return restore(point, lease, only, job).apply(job::commit);
         }
     }
 

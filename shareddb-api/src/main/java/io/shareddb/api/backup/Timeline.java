@@ -95,6 +95,9 @@ record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) 
         if (host.beganEmpty() && continues("", 0)) {
             return replaying(Optional.empty(), "", seq);
         }
+        if (seq + 1 >= host.archive().firstSeq()) {
+            return new RestorePoint(Optional.empty(), Optional.empty(), OptionalLong.of(seq), timeOf(seq));
+        }
         throw notCovered(
                 ("the log begins at transaction " + host.archive().firstSeq() + ", and no backup between there and "
                                 + seq + " was found. " + String.join(" ", listing.warnings()))
@@ -171,7 +174,7 @@ record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) 
         return Objects.requireNonNull(backup.source()).position();
     }
 
-    private static ProblemException notCovered(String detail) {
+    static ProblemException notCovered(String detail) {
         return new ProblemException(new Problem(
                 409,
                 "not-covered",

@@ -52,7 +52,8 @@ public final class Row implements RowSink, AutoCloseable {
         }
     }
 
-    Row(Columns columns, Spool text) {
+    /** An empty row, which owns {@code text}. */
+    public Row(Columns columns, Spool text) {
         this.text = text;
         this.forms = columns.types().stream().map(Form::of).toArray(Form[]::new);
         this.starts = new long[forms.length + 1];

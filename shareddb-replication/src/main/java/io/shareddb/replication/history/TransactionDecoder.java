@@ -98,6 +98,11 @@ public final class TransactionDecoder {
     public interface Listener {
         void row(TableMapEvent table, RowsEvent.Change change);
 
+        /** How the rows of {@code logged} are decoded. */
+        default TableMapEvent decodeAs(TableMapEvent logged) {
+            return logged;
+        }
+
         /** A statement that was logged as text. */
         default void statement(LoggedStatement statement) {}
 
@@ -120,7 +125,7 @@ public final class TransactionDecoder {
             int type = EventHeader.type(event);
             if (type == EventType.TABLE_MAP) {
                 TableMapEvent table = TableMapEvent.read(event, Checksum.CRC32);
-                tables.put(table.tableId(), table);
+                tables.put(table.tableId(), listener.decodeAs(table));
             } else if (type == EventType.QUERY) {
                 statement(event, listener::statement);
             } else if (RowsEvent.kind(type) != null) {

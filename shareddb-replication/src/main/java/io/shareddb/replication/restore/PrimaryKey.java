@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -77,6 +79,19 @@ record PrimaryKey(TableCopy table, List<Integer> positions) {
             out.write(row.literal(at));
             separator = " AND ";
         }
+    }
+
+    /** The query for the present version of {@code row}. */
+    String select(Row row) throws IOException {
+        StringJoiner query = new StringJoiner(" AND ", table.query() + " WHERE ", " LIMIT 1");
+        for (int at : positions) {
+            byte[] value = row.column(at, MAX_BYTES).orElseThrow();
+            query.add(name(at) + "="
+                    + (Row.isNumber(type(at))
+                            ? number(value).toPlainString()
+                            : "_binary X'" + HexFormat.of().formatHex(value) + "'"));
+        }
+        return query.toString();
     }
 
     private static BigDecimal number(byte[] digits) {

@@ -6,17 +6,11 @@ import io.shareddb.replication.dump.Schema;
 import io.shareddb.replication.dump.SchemaObject;
 import io.shareddb.replication.dump.Workspace;
 import io.shareddb.replication.engine.EngineAccess;
-import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.bulk.BulkConnection;
-import io.shareddb.replication.restore.RestoreException.Outcome;
 import io.shareddb.replication.scratch.DumpLoader;
 import io.shareddb.replication.scratch.ScratchEngine;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Compares the cluster with a scratch engine, or makes it equal. One thread, one use; everything blocks. */
 public final class Restore {
@@ -25,23 +19,6 @@ public final class Restore {
     private final RestoreScope scope;
     private final Workspace workspace;
     private final Schema sourceSchema;
-    private Outcome outcome = Outcome.NOT_APPLIED;
-    private boolean journaled;
-
-    /**
-     * What a restore would change now.
-     *
-     * @param onlyRows it is one transaction, for which clients wait; otherwise their writes are refused meanwhile
-     */
-    public record Changes(List<TableChange> tables, List<String> definitions, boolean onlyRows, RestoreChecks checks) {}
-
-    /**
-     * What a restore has changed.
-     *
-     * @param undoSeq the restored tables had their former state at this transaction
-     * @param seq they have the source's state at this one
-     */
-    public record Result(long undoSeq, long seq, List<TableChange> tables, List<String> definitions) {}
 
     public Restore(RestoreTarget target, ScratchEngine source, RestoreScope scope, Workspace workspace) {
         this.target = target;
@@ -52,7 +29,7 @@ public final class Restore {
     }
 
     /** Changes and locks nothing. */
-    public Changes preview() throws IOException {
+    public RestorePreview preview() throws IOException {
         RestorePlan plan = plan();
         boolean onlyRows = plan.changesOnlyRows();
         try (BulkConnection live = RowScan.prepare(BulkConnection.open(target.engine()));
@@ -60,7 +37,7 @@ public final class Restore {
                 RowPatch patch = new RowPatch(workspace, false)) {
             plan.compareRows(live, rows, patch, workspace);
         }
-        return new Changes(plan.tables(), plan.definitions(), onlyRows, checks(plan));
+        return new RestorePreview(plan.tables(), plan.definitions(), onlyRows, checks(plan));
     }
 
     /**
@@ -68,95 +45,36 @@ public final class Restore {
      *
      * @param lastChance is called before the commit point; nothing cancels the restore after it
      */
-    public Result apply(Workspace.Listener lastChance) throws RestoreException {
-        try (BulkConnection main = target.openMain();
-                BulkConnection rows = RowScan.prepare(BulkConnection.open(source));
-                RowPatch patch = new RowPatch(workspace, true)) {
-            RestorePlan plan = require(plan());
-            return plan.changesOnlyRows()
-                    ? applyRows(plan, main, rows, patch, lastChance)
-                    : applySteps(plan, main, rows, patch, lastChance);
-        } catch (IOException | RuntimeException e) {
-            if (journaled) {
-                target.fence().unfinished(true);
+    public RestoreResult apply(Workspace.Listener lastChance) throws RestoreException {
+        return RestoreTransaction.run(target, workspace, lastChance, transaction -> {
+            try (BulkConnection rows = RowScan.prepare(BulkConnection.open(source));
+                    RowPatch patch = new RowPatch(workspace, true)) {
+                RestorePlan plan = require(plan());
+                if (!plan.changesOnlyRows()) {
+                    return applySteps(plan, transaction, rows, patch);
+                }
+                transaction.lock(plan);
+                plan.compareRows(transaction.session(), rows, patch, workspace);
+                patch.apply(transaction.session());
+                return transaction.commit(List.of(), plan.tables(), List.of());
             }
-            throw new RestoreException(outcome, e);
-        } finally {
-            target.fence().applying(false);
-        }
+        });
     }
 
-    private Result applyRows(
-            RestorePlan plan, BulkConnection main, BulkConnection rows, RowPatch patch, Workspace.Listener lastChance)
-            throws IOException {
-        long undoSeq = lock(main, plan);
-        plan.compareRows(main, rows, patch, workspace);
-        patch.apply(main);
-        commit(main, lastChance);
-        return result(undoSeq, plan);
-    }
-
-    private Result applySteps(
-            RestorePlan first, BulkConnection main, BulkConnection rows, RowPatch patch, Workspace.Listener lastChance)
-            throws IOException {
-        RestoreJournal journal = new RestoreJournal(main);
-        journal.createUnlessIn(target.engine());
-        journaled = true;
+    private RestoreResult applySteps(
+            RestorePlan first, RestoreTransaction transaction, BulkConnection rows, RowPatch patch) throws IOException {
         try (BulkConnection second = target.openStaging()) {
-            Staging staging = new Staging(second, rows, journal, workspace);
+            Staging staging = new Staging(second, rows, transaction.beginJournal(), workspace);
             staging.stage(first); // the longest part, so clients still write
-            target.fence().applying(true);
+            transaction.closeFence();
             RestorePlan plan = plan();
-            long undoSeq = lock(main, plan);
-            plan.compareRows(main, rows, patch, workspace);
+            transaction.lock(plan);
+            plan.compareRows(transaction.session(), rows, patch, workspace);
             staging.stage(require(plan));
-            dropTriggers(plan.triggersInTheWay(), journal);
-            patch.apply(main);
-            journal.replace(plan.steps(staging, this::adapt));
-            commit(main, lastChance);
-            main.execute("UNLOCK TABLES");
-            List<String> failures = journal.execute(false);
-            if (!failures.isEmpty()) {
-                outcome = Outcome.INCOMPLETE;
-                throw new EngineException(
-                        String.join("; ", failures) + "; a rollback to " + undoSeq + " undoes the restore");
-            }
-            return result(undoSeq, plan);
+            transaction.dropTriggers(plan.triggersInTheWay());
+            patch.apply(transaction.session());
+            return transaction.commit(plan.steps(staging, this::adapt), plan.tables(), plan.definitions());
         }
-    }
-
-    /** Waits for open transactions, and returns the last one. */
-    private long lock(BulkConnection main, RestorePlan plan) throws IOException {
-        workspace.report("waits for open transactions");
-        List<String> tables = new ArrayList<>(plan.namesToLock());
-        if (journaled) {
-            tables.add(RestoreJournal.TABLE);
-        }
-        if (!tables.isEmpty()) {
-            byte[] sql = ("LOCK TABLES " + String.join(" WRITE, ", tables) + " WRITE").getBytes(StandardCharsets.UTF_8);
-            main.execute(new ByteArrayInputStream(sql), sql.length, "LOCK TABLES, which waits for open transactions");
-        }
-        return target.committedSeq().getAsLong();
-    }
-
-    private static void dropTriggers(List<SchemaObject> triggers, RestoreJournal journal) throws IOException {
-        List<RestoreStep> drops = triggers.stream().map(RestoreStep::drop).toList();
-        journal.addUndo(Stream.concat(drops.stream(), triggers.stream().map(RestoreStep::create))
-                .toList());
-        for (RestoreStep drop : drops) {
-            drop.execute(journal.session());
-        }
-    }
-
-    private void commit(BulkConnection main, Workspace.Listener lastChance) throws IOException {
-        lastChance.at("commits");
-        outcome = Outcome.UNKNOWN;
-        main.execute("COMMIT");
-        outcome = Outcome.APPLIED;
-    }
-
-    private Result result(long undoSeq, RestorePlan plan) {
-        return new Result(undoSeq, target.committedSeq().getAsLong(), plan.tables(), plan.definitions());
     }
 
     private RestorePlan plan() {
@@ -164,10 +82,7 @@ public final class Restore {
     }
 
     private RestorePlan require(RestorePlan plan) {
-        List<String> obstacles = checks(plan).obstacles();
-        if (!obstacles.isEmpty()) {
-            throw new EngineException(String.join(" ", obstacles));
-        }
+        checks(plan).require();
         return plan;
     }
 

@@ -3,6 +3,7 @@ package io.shareddb.replication.restore;
 import io.shareddb.replication.dump.Account;
 import io.shareddb.replication.dump.SchemaObject;
 import io.shareddb.replication.dump.SchemaObject.Kind;
+import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.StatementPolicy;
 import io.shareddb.replication.engine.sql.Quoting;
 import java.util.ArrayList;
@@ -35,6 +36,12 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
                         checks.warnings.add("The " + view.label() + " is invalid in the source, and is not restored."));
         checks.checkForeignKeys(plan);
         return checks;
+    }
+
+    void require() {
+        if (!obstacles.isEmpty()) {
+            throw new EngineException(String.join(" ", obstacles));
+        }
     }
 
     private void checkDefinition(SchemaObject object, List<Account> accounts, StatementPolicy policy) {

@@ -83,7 +83,7 @@ final class RestorePlan {
         triggers(source, table).forEach(this::replace);
     }
 
-    private static List<SchemaObject> triggers(Schema schema, SchemaObject table) {
+    static List<SchemaObject> triggers(Schema schema, SchemaObject table) {
         return schema.objects(Kind.TRIGGER).stream()
                 .filter(trigger -> trigger.database().equals(table.database())
                         && trigger.table().equals(table.name()))

@@ -47,40 +47,46 @@ final class RowPatch implements AutoCloseable {
 
     /** Compares one table and adds its differences. */
     TableChange add(PrimaryKey key, BulkConnection live, BulkConnection source) throws IOException {
-        TableCopy copy = key.table();
-        TableName table = copy.table();
         try (RowScan before = new RowScan(live, key.ordered(), workspace);
                 RowScan after = new RowScan(source, key.ordered(), workspace);
-                StatementBatch deleting = StatementBatch.ofDeletes(table, workspace, into(deletes));
-                StatementBatch replacing = StatementBatch.ofRows(
-                        "REPLACE INTO " + table.quoted(), copy.columns(), workspace, into(replacements))) {
-            TableChange change = new Merge(key, deleting, replacing).run(before, after);
+                Table table = new Table(key)) {
+            table.merge(before, after);
+            TableChange change = table.finish();
             if (change.rows() > 0) {
-                expected.put(copy, after.checksum());
+                expected.put(key.table(), after.checksum());
             }
             return change;
         }
+    }
+
+    /** For differences that are known without a comparison. */
+    Table add(PrimaryKey key) {
+        return new Table(key);
     }
 
     private StatementBatch.Target into(Spool script) {
         return StatementBatch.Target.script(recorded ? script : OutputStream.nullOutputStream());
     }
 
-    /** Executes it in the open transaction, and proves that each table equals its source. */
-    void apply(BulkConnection live) throws IOException {
+    /** Executes it in the open transaction, proves that compared tables equal their source, and counts warnings. */
+    long apply(BulkConnection live) throws IOException {
+        long warnings = 0;
         live.execute(Row.SETTINGS);
         try (Spool statement = workspace.spool()) {
             for (Spool part : List.of(deletes, replacements)) {
                 SqlScript script = new SqlScript(part.read(0));
                 while (script.next(statement)) {
                     workspace.report("changes rows");
-                    live.execute(statement.read(0), statement.size(), "a change of rows");
+                    warnings += live.execute(statement.read(0), statement.size(), "a change of rows")
+                            .orElseThrow()
+                            .warnings();
                 }
             }
         }
         for (Map.Entry<TableCopy, TableChecksum> table : expected.entrySet()) {
             verify(live, table.getKey(), table.getValue(), workspace);
         }
+        return warnings;
     }
 
     static void verify(BulkConnection live, TableCopy table, TableChecksum wanted, Workspace workspace)
@@ -99,7 +105,7 @@ final class RowPatch implements AutoCloseable {
     }
 
     /** One table. */
-    private final class Merge {
+    final class Table implements AutoCloseable {
         private final PrimaryKey key;
         private final StatementBatch deleting;
         private final StatementBatch replacing;
@@ -109,16 +115,18 @@ final class RowPatch implements AutoCloseable {
         private long updated;
         private long deleted;
 
-        Merge(PrimaryKey key, StatementBatch deleting, StatementBatch replacing) {
+        private Table(PrimaryKey key) {
+            TableName table = key.table().table();
             this.key = key;
-            this.deleting = deleting;
-            this.replacing = replacing;
+            this.deleting = StatementBatch.ofDeletes(table, workspace, into(deletes));
+            this.replacing = StatementBatch.ofRows(
+                    "REPLACE INTO " + table.quoted(), key.table().columns(), workspace, into(replacements));
             this.columns = key.table().columns().names().stream()
                     .map(name -> name.substring(1, name.length() - 1).replace("``", "`"))
                     .toList();
         }
 
-        TableChange run(RowScan before, RowScan after) throws IOException {
+        private void merge(RowScan before, RowScan after) throws IOException {
             boolean hasBefore = before.next();
             boolean hasAfter = after.next();
             while (hasBefore || hasAfter) {
@@ -130,6 +138,9 @@ final class RowPatch implements AutoCloseable {
                 hasBefore = order <= 0 ? before.next() : hasBefore;
                 hasAfter = order >= 0 ? after.next() : hasAfter;
             }
+        }
+
+        TableChange finish() throws IOException {
             deleting.flush();
             replacing.flush();
             TableName table = key.table().table();
@@ -138,7 +149,7 @@ final class RowPatch implements AutoCloseable {
         }
 
         /** @param order below 0 if only {@code before} counts, above 0 if only {@code after} does */
-        private void differ(int order, Row before, Row after) throws IOException {
+        void differ(int order, Row before, Row after) throws IOException {
             if (order < 0) {
                 deleted++;
                 key.writeCondition(before, deleting.next());
@@ -147,10 +158,21 @@ final class RowPatch implements AutoCloseable {
                 updated += order == 0 ? 1 : 0;
                 after.text().writeTo(replacing.next());
             }
-            if (!recorded && examples.size() < EXAMPLES_PER_TABLE && exampleValues < MAX_EXAMPLE_VALUES) {
+            if (wantsExample()) {
                 exampleValues += columns.size();
                 examples.add(
                         new TableChange.Example(order > 0 ? null : shown(before), order < 0 ? null : shown(after)));
+            }
+        }
+
+        boolean wantsExample() {
+            return !recorded && examples.size() < EXAMPLES_PER_TABLE && exampleValues < MAX_EXAMPLE_VALUES;
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (deleting) {
+                replacing.close();
             }
         }
 

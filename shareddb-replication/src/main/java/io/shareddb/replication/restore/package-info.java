@@ -1,5 +1,5 @@
 /**
- * Gives the cluster the state of a scratch engine, by ordinary statements, wholly or not at all.
+ * Gives the cluster an earlier state, by ordinary statements, wholly or not at all.
  *
  * <pre>
  * stage the tables that are replaced     the journal says how to undo this
@@ -8,7 +8,8 @@
  * execute the journal
  * </pre>
  *
- * After a failure, whichever node leads executes the journal. Start at {@link Restore}.
+ * After a failure, whichever node leads executes the journal. {@link Restore} takes that state from a scratch engine,
+ * {@link LogRollback} from the log alone.
  */
 @NullMarked
 package io.shareddb.replication.restore;

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.shareddb.server.endtoend.EngineChoice#all")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init") // by JUnit and by start
 class BackupIT {
     /** How many random states are rebuilt. */
     private static final int STATES = Integer.getInteger("restore.states", 4);
@@ -139,6 +140,47 @@ class BackupIT {
         assertLoadsWithTheClientProgram(backup, "varied");
     }
 
+    @Test
+    void whereOnlyRowsChangedTheLogAloneRollsThemBack() throws Exception {
+        VariedTables tables = new VariedTables(new Random(Long.getLong("restore.seed", 2)), engine.isMySql());
+        execute("CREATE DATABASE inverted", "USE inverted");
+        execute(tables.definitions().toArray(String[]::new));
+        List<Map.Entry<String, List<String>>> states = new ArrayList<>();
+        for (int i = 0; i < 2 * STATES; i++) {
+            states.add(Map.entry(seq(), state("inverted")));
+            execute(Stream.generate(tables::changeOfRows)
+                    .filter(sql -> sql.matches(".* (types|`odd|parts) .*"))
+                    .limit(20)
+                    .toArray(String[]::new));
+        }
+        Collections.shuffle(states, tables.random());
+        for (Map.Entry<String, List<String>> state : states) {
+            assertRollsBack(state.getKey(), state.getValue(), true);
+        }
+
+        execute(
+                "CREATE TRIGGER shift BEFORE INSERT ON parents FOR EACH ROW SET NEW.code = NEW.code + 1",
+                "INSERT INTO parents VALUES (1, 1)",
+                "INSERT INTO children VALUES (1, 1)");
+        for (String change : List.of("UPDATE parents SET code = 9", "REPLACE INTO parents VALUES (1, 5)")) {
+            String seq = seq();
+            List<String> before = state("inverted");
+            execute(change);
+            assertEverywhere("inverted", state("inverted"));
+            assertRollsBack(seq, before, change.startsWith("UPDATE")); // REPLACE cascades
+        }
+    }
+
+    private void assertRollsBack(String seq, List<String> expected, boolean byLog) throws Exception {
+        String preview = backups.preview("/v1/rollback", BackupClient.rollback(seq, "inverted"))
+                .toString();
+        assertThat(preview.contains("the log is enough")).as(preview).isEqualTo(byLog);
+        backups.rollBack(seq, "inverted");
+        assertEverywhere("inverted", expected);
+        assertThat(Files.readString(cluster.layout(cluster.leader()).operatorLog()))
+                .doesNotContain("warns of values");
+    }
+
     private void assertLoadsWithTheClientProgram(JsonNode backup, String database) throws Exception {
         List<String> expected = state(database);
         byte[] file = backups.download(BackupClient.path(backup) + "/file", 0);
@@ -159,7 +201,8 @@ class BackupIT {
         execute("DELETE FROM t");
         cluster.awaitHealthy(BackupClient.LIMIT);
         String at = "{'atSeq':'" + seq + "','sql':";
-        assertThat(backups.api().query(at + "'DELETE FROM past.t'}").text()).contains("READ ONLY");
+        assertThat(backups.api().query(at + "'DELETE FROM past.t'}").text())
+                .containsAnyOf("command denied", "READ ONLY");
         assertThat(backups.api().query(at + "'SELECT COUNT(*) FROM past.t'}").text())
                 .contains("[[1000]]");
 

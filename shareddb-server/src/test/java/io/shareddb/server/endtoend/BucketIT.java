@@ -38,7 +38,7 @@ class BucketIT {
                         "rclone",
                         "serve",
                         "s3",
-                        "--auth-key=id,secret",
+                        "--auth-key=test-id,test-secret",
                         "--addr=127.0.0.1:" + (port + 4),
                         directory.resolve("s3").toString())
                 .redirectErrorStream(true)
@@ -110,8 +110,8 @@ class BucketIT {
                 .set(Setting.BACKUP_KEY, "a long passphrase")
                 .set(Setting.BACKUP_TARGET, "s3://bucket/prefix")
                 .set(Setting.BACKUP_S3_ENDPOINT, "http://127.0.0.1:" + (port + 4))
-                .set(Setting.BACKUP_S3_ACCESS_KEY, "id")
-                .set(Setting.BACKUP_S3_SECRET_KEY, "secret")
+                .set(Setting.BACKUP_S3_ACCESS_KEY, "test-id")
+                .set(Setting.BACKUP_S3_SECRET_KEY, "test-secret")
                 .start();
     }
 }

@@ -21,7 +21,8 @@ record VariedTables(Random random, boolean mySql) {
             Map.entry("FLOAT", "# / 3e7"),
             Map.entry("DOUBLE", "# * 1e300 / 7"),
             Map.entry("BIT(64)", "~#"),
-            Map.entry("YEAR", "1990 + #"),
+            Map.entry("YEAR", "IF(# < 9, 0, 1990 + #)"),
+            Map.entry("TINYINT", "-#"),
             Map.entry("DATE", "FROM_DAYS(730000 + #)"),
             Map.entry("TIME(6)", "SEC_TO_TIME(-# / 7)"),
             Map.entry("DATETIME(3)", "FROM_UNIXTIME(# / 8)"),
@@ -33,7 +34,9 @@ record VariedTables(Random random, boolean mySql) {
             Map.entry("ENUM('2','1','')", "1 + # % 3"),
             Map.entry("SET('a','b')", "# % 4"),
             Map.entry("JSON", "JSON_OBJECT('é', JSON_ARRAY(#, " + TEXT + "))"),
-            Map.entry("GEOMETRY", "POINT(#, #)"));
+            Map.entry("GEOMETRY", "POINT(#, #)"),
+            Map.entry("CHAR(70) CHARSET utf32", TEXT),
+            Map.entry("BINARY(3)", "#"));
 
     List<String> definitions() {
         String columns = IntStream.range(0, COLUMNS.size())

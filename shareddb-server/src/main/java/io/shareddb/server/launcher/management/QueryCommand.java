@@ -59,6 +59,9 @@ final class QueryCommand extends ClusterCommand {
     @Option(names = "--write", description = "Allow it to change data.")
     private boolean write;
 
+    @Option(names = "--at", paramLabel = "SEQ", description = "Read the state of that transaction.")
+    private @Nullable String atSeq;
+
     @Option(
             names = "--consistency",
             paramLabel = "LEVEL",
@@ -90,6 +93,7 @@ final class QueryCommand extends ClusterCommand {
         body.put("write", write);
         body.put("consistency", consistency);
         body.put("limit", limit);
+        body.put("atSeq", atSeq);
         body.put("timeoutSeconds", timeoutSeconds);
         ApiRequest request = ApiRequest.change("POST", "/v1/query", body)
                 .accepting("application/x-ndjson")

@@ -1,0 +1,125 @@
+package io.shareddb.replication.restore;
+
+import io.shareddb.replication.dump.SchemaObject;
+import io.shareddb.replication.dump.Workspace;
+import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.engine.bulk.BulkConnection;
+import io.shareddb.replication.restore.RestoreException.Outcome;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The session that applies a restore: its locks, its journal, and what is known of its outcome. One thread. */
+final class RestoreTransaction {
+    private final RestoreTarget target;
+    private final Workspace workspace;
+    private final Workspace.Listener lastChance;
+    private @Nullable BulkConnection session;
+    private Outcome outcome = Outcome.NOT_APPLIED;
+    private boolean journaled;
+    private long undoSeq;
+
+    /** Ends with {@link #commit}. */
+    interface Body {
+        RestoreResult run(RestoreTransaction transaction) throws IOException;
+    }
+
+    private RestoreTransaction(RestoreTarget target, Workspace workspace, Workspace.Listener lastChance) {
+        this.target = target;
+        this.workspace = workspace;
+        this.lastChance = lastChance;
+    }
+
+    static RestoreResult run(RestoreTarget target, Workspace workspace, Workspace.Listener lastChance, Body body)
+            throws RestoreException {
+        RestoreTransaction transaction = new RestoreTransaction(target, workspace, lastChance);
+        try (BulkConnection main = target.openMain()) {
+            if (RestoreJournal.hasSteps(target.engine())) {
+                throw new EngineException("an earlier restore is not finished yet");
+            }
+            transaction.session = main;
+            return body.run(transaction);
+        } catch (IOException | RuntimeException e) {
+            if (transaction.journaled) {
+                target.fence().unfinished(true);
+            }
+            throw new RestoreException(transaction.outcome, e);
+        } finally {
+            target.fence().applying(false);
+        }
+    }
+
+    BulkConnection session() {
+        return Objects.requireNonNull(session);
+    }
+
+    /** Before {@link #lock}, if a definition may change. */
+    RestoreJournal beginJournal() throws IOException {
+        journal().createUnlessIn(target.engine());
+        journaled = true;
+        return journal();
+    }
+
+    private RestoreJournal journal() {
+        return new RestoreJournal(session());
+    }
+
+    void closeFence() {
+        target.fence().applying(true);
+    }
+
+    /** Waits for open transactions. */
+    void lock(RestorePlan plan) throws IOException {
+        workspace.report("waits for open transactions");
+        List<String> tables = new ArrayList<>(plan.namesToLock());
+        if (journaled) {
+            tables.add(RestoreJournal.TABLE);
+        }
+        if (!tables.isEmpty()) {
+            byte[] sql = ("LOCK TABLES " + String.join(" WRITE, ", tables) + " WRITE").getBytes(StandardCharsets.UTF_8);
+            session()
+                    .execute(
+                            new ByteArrayInputStream(sql),
+                            sql.length,
+                            "LOCK TABLES, which waits for open transactions");
+        }
+        undoSeq = target.committedSeq().getAsLong();
+    }
+
+    void dropTriggers(List<SchemaObject> triggers) throws IOException {
+        List<RestoreStep> drops = triggers.stream().map(RestoreStep::drop).toList();
+        journal()
+                .addUndo(Stream.concat(drops.stream(), triggers.stream().map(RestoreStep::create))
+                        .toList());
+        for (RestoreStep drop : drops) {
+            drop.execute(session());
+        }
+    }
+
+    /** Commits the changed rows together with {@code steps}, and then executes those. */
+    RestoreResult commit(List<RestoreStep> steps, List<TableChange> tables, List<String> definitions)
+            throws IOException {
+        if (journaled) {
+            journal().replace(steps);
+        }
+        lastChance.at("commits");
+        outcome = Outcome.UNKNOWN;
+        session().execute("COMMIT");
+        outcome = Outcome.APPLIED;
+        if (journaled) {
+            session().execute("UNLOCK TABLES");
+            List<String> failures = journal().execute(false);
+            if (!failures.isEmpty()) {
+                outcome = Outcome.INCOMPLETE;
+                throw new EngineException(
+                        String.join("; ", failures) + "; a rollback to " + undoSeq + " undoes the restore");
+            }
+        }
+        return new RestoreResult(undoSeq, target.committedSeq().getAsLong(), tables, definitions);
+    }
+}
