@@ -59,6 +59,24 @@ public final class Collation {
         };
     }
 
+    /** The same for values as a column stores them, which may be in a set that no connection can use. */
+    public static Charset columnCharset(int collation) {
+        int id = within(collation, 1024, 2047) ? collation - 1024 : collation; // MariaDB's NO PAD variants
+        if (id == 56 || id == 62) {
+            return StandardCharsets.UTF_16LE;
+        }
+        if (within(id, 60, 61) || within(id, 160, 183) || within(id, 736, 738) || within(id, 3072, 3327)) {
+            return platform("UTF-32BE");
+        }
+        boolean ucs2 = id == 35 || id == 90 || within(id, 128, 159) || within(id, 640, 642) || within(id, 2560, 2815);
+        boolean utf16 = within(id, 54, 55) || within(id, 101, 124) || within(id, 672, 674) || within(id, 2816, 3071);
+        return ucs2 || utf16 ? StandardCharsets.UTF_16BE : charset(id);
+    }
+
+    private static boolean within(int id, int first, int last) {
+        return id >= first && id <= last;
+    }
+
     /** A character set by name, or bytes as they are where the Java platform came without it. */
     private static Charset platform(String name) {
         return Charset.isSupported(name) ? Charset.forName(name) : StandardCharsets.ISO_8859_1;

@@ -19,7 +19,9 @@ import java.util.zip.Inflater;
  */
 final class CompressedColumn {
     private static final int ZLIB = 8;
-    private static final int LONGEST = 1 << 30;
+
+    /** Bytes of all such values of one row. A few kilobytes in an event must not fill the heap. */
+    static final int LONGEST = 4 << 20;
 
     private CompressedColumn() {}
 

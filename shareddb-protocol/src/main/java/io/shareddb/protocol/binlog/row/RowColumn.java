@@ -40,6 +40,7 @@ public record RowColumn(String name, int type, int meta, boolean unsigned, int c
                     ColumnType.INT24,
                     ColumnType.LONG,
                     ColumnType.LONGLONG,
+                    ColumnType.YEAR,
                     ColumnType.NEWDECIMAL,
                     ColumnType.FLOAT,
                     ColumnType.DOUBLE -> true;
@@ -54,6 +55,7 @@ public record RowColumn(String name, int type, int meta, boolean unsigned, int c
                     ColumnType.VAR_STRING,
                     ColumnType.VARCHAR,
                     ColumnType.BLOB,
+                    ColumnType.VECTOR,
                     BLOB_COMPRESSED,
                     VARCHAR_COMPRESSED -> true;
             default -> false;
@@ -62,5 +64,10 @@ public record RowColumn(String name, int type, int meta, boolean unsigned, int c
 
     boolean isChoice() {
         return type == ColumnType.ENUM || type == ColumnType.SET;
+    }
+
+    /** Whether its values may be much larger than their bytes in an event. */
+    public boolean isCompressed() {
+        return type == BLOB_COMPRESSED || type == VARCHAR_COMPRESSED;
     }
 }

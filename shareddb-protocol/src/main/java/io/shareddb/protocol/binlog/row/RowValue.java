@@ -105,7 +105,7 @@ public final class RowValue {
     private static Object text(ByteBuf content, RowColumn column) {
         return column.collation() == Collation.BINARY
                 ? Bytes.of(content)
-                : content.toString(Collation.charset(column.collation()));
+                : content.toString(Collation.columnCharset(column.collation()));
     }
 
     /** Binlogs leave out the zeros at the end of {@code BINARY}. */

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import java.util.ArrayList;
@@ -100,11 +101,21 @@ public final class RowsEvent {
         Bits isNull = Bits.read(body, there.count());
         List<@Nullable Object> values = new ArrayList<>(columns.size());
         int present = 0;
+        long inflated = 0;
         for (int i = 0; i < columns.size(); i++) {
             if (!there.get(i)) {
                 values.add(RowValue.ABSENT);
             } else {
                 values.add(isNull.get(present++) ? null : RowValue.read(body, columns.get(i)));
+            }
+            if (columns.get(i).isCompressed()) {
+                Object value = values.get(i);
+                inflated += value instanceof Bytes bytes
+                        ? bytes.length()
+                        : String.valueOf(value).length();
+                if (inflated > CompressedColumn.LONGEST) {
+                    throw new MalformedPacketException("compressed columns of " + inflated + " bytes in one row");
+                }
             }
         }
         return values;

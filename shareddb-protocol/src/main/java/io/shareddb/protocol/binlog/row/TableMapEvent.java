@@ -6,12 +6,16 @@ import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.packet.ColumnType;
+import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -38,6 +42,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
     private static final int KEY_WITH_PREFIX = 9;
     private static final int CHOICE_DEFAULT_CHARSET = 10;
     private static final int CHOICE_COLUMN_CHARSET = 11;
+    private static final int VISIBILITY = 12;
 
     public TableMapEvent {
         columns = List.copyOf(columns);
@@ -64,10 +69,15 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
             builder.column(types.readUnsignedByte(), meta);
         }
         Fields.skip(body, (count + 7) / 8);
+        Map<Integer, ByteBuf> fields = new LinkedHashMap<>();
         while (body.isReadable()) {
-            int kind = Fields.readInt1(body);
-            builder.more(kind, Fields.readSlice(body, Fields.readLength(body)));
+            fields.put(Fields.readInt1(body), Fields.readSlice(body, Fields.readLength(body)));
         }
+        // MariaDB gives geometries a character set, MySQL does not. Only MySQL adds visibility to the names.
+        boolean mariaDb = fields.containsKey(COLUMN_NAME) && !fields.containsKey(VISIBILITY);
+        Predicate<RowColumn> hasCharset =
+                column -> column.isText() || (mariaDb && column.type() == ColumnType.GEOMETRY);
+        fields.forEach((kind, field) -> builder.more(kind, field, hasCharset));
         return new TableMapEvent(tableId, database, table, builder.columns(), builder.key);
     }
 
@@ -96,7 +106,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         private final List<Integer> key = new ArrayList<>();
         private final List<Boolean> unsigned;
         private final List<Integer> collations;
-        private final List<List<String>> members;
+        private final List<List<Bytes>> members;
 
         Builder(int count) {
             plain = new ArrayList<>(count);
@@ -143,11 +153,11 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
             plain.add(new RowColumn("", real, value, false, Collation.BINARY, List.of()));
         }
 
-        void more(int kind, ByteBuf field) {
+        void more(int kind, ByteBuf field, Predicate<RowColumn> hasCharset) {
             switch (kind) {
                 case SIGNS -> signs(field);
-                case DEFAULT_CHARSET -> defaultCollation(field, RowColumn::isText);
-                case COLUMN_CHARSET -> collationOfEach(field, RowColumn::isText);
+                case DEFAULT_CHARSET -> defaultCollation(field, hasCharset);
+                case COLUMN_CHARSET -> collationOfEach(field, hasCharset);
                 case CHOICE_DEFAULT_CHARSET -> defaultCollation(field, RowColumn::isChoice);
                 case CHOICE_COLUMN_CHARSET -> collationOfEach(field, RowColumn::isChoice);
                 case COLUMN_NAME -> {
@@ -217,12 +227,24 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
         private void members(ByteBuf field, int type) {
             for (int column : those(one -> one.type() == type)) {
                 int count = checked(Fields.readLengthEncodedInt(field), field.readableBytes());
-                List<String> all = new ArrayList<>(count);
+                List<Bytes> all = new ArrayList<>(count);
                 for (int i = 0; i < count; i++) {
-                    all.add(text(field));
+                    all.add(Fields.readBytes(field, Fields.readLength(field)));
                 }
                 members.set(column, all);
             }
+        }
+
+        private List<String> memberNames(int column) {
+            if (members.get(column).isEmpty()) {
+                return List.of();
+            }
+            int collation = collations.get(column);
+            Charset charset =
+                    collation == Collation.BINARY ? StandardCharsets.UTF_8 : Collation.columnCharset(collation);
+            return members.get(column).stream()
+                    .map(name -> name.toString(charset))
+                    .toList();
         }
 
         List<RowColumn> columns() {
@@ -231,7 +253,7 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
                 RowColumn column = plain.get(i);
                 String name = i < names.size() ? names.get(i) : "";
                 all.add(new RowColumn(
-                        name, column.type(), column.meta(), unsigned.get(i), collations.get(i), members.get(i)));
+                        name, column.type(), column.meta(), unsigned.get(i), collations.get(i), memberNames(i)));
             }
             return all;
         }
