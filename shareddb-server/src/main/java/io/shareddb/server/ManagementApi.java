@@ -2,6 +2,7 @@ package io.shareddb.server;
 
 import io.shareddb.api.audit.AuditWriter;
 import io.shareddb.api.backup.BackupFeature;
+import io.shareddb.api.changes.ChangeEndpoints;
 import io.shareddb.api.cluster.HttpPeerClient;
 import io.shareddb.api.data.DataEndpoints;
 import io.shareddb.api.data.SqlConnections;
@@ -150,6 +151,8 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
                 () -> node.archive().map(archive -> new TransactionHistory(archive, HISTORY_PATIENCE)),
                 data,
                 Clock.systemUTC()));
+        features.add(new ChangeEndpoints(
+                node::archive, () -> node.view().refusesReads().isPresent()));
         features.add(activity.sessions());
         features.add(activity.statements());
         features.add(new OriginalEndpoints(service, new ArchivedLog(node::archive), access.endpoints()));

@@ -4,6 +4,7 @@ import io.shareddb.api.http.ProblemException;
 import io.undertow.server.HttpServerExchange;
 import java.util.concurrent.TimeUnit;
 import org.xnio.IoUtils;
+import org.xnio.XnioExecutor;
 
 /** Closes a long exchange, such as a stream of events, when its token or login no longer counts. Thread-safe. */
 record AccessWatch(HttpServerExchange exchange, Authenticator authenticator, Scope needed) {
@@ -11,7 +12,15 @@ record AccessWatch(HttpServerExchange exchange, Authenticator authenticator, Sco
 
     /** Watches until the exchange ends. */
     void start() {
-        exchange.getIoThread()
+        XnioExecutor.Key first = schedule();
+        exchange.addExchangeCompleteListener((ended, next) -> {
+            first.remove(); // most exchanges are short, and the timer would keep them in memory
+            next.proceed();
+        });
+    }
+
+    private XnioExecutor.Key schedule() {
+        return exchange.getIoThread()
                 .executeAfter(
                         () -> exchange.getConnection().getWorker().execute(this::check),
                         INTERVAL_SECONDS,
@@ -23,7 +32,7 @@ record AccessWatch(HttpServerExchange exchange, Authenticator authenticator, Sco
             return;
         }
         if (allowed()) {
-            start();
+            schedule();
         } else {
             IoUtils.safeClose(exchange.getConnection());
         }

@@ -115,7 +115,7 @@ public final class EndpointHandler implements HttpHandler {
         tell(exchange, found, caller, body, refusal(response)); // first: a client that hangs up must not escape it
         if (caller.scope() == Scope.NONE) {
             exchange.setPersistent(false); // or a stranger could pile up responses, and hold this thread by not reading
-        } else if (response instanceof Response.Detached) {
+        } else if (response instanceof Response.Detached || response instanceof Response.Streamed) {
             new AccessWatch(exchange, authenticator, found.endpoint().scope()).start();
         }
         send(exchange, response);
@@ -256,9 +256,11 @@ public final class EndpointHandler implements HttpHandler {
                 exchange.getQueryParameters().entrySet()) {
             query.put(parameter.getKey(), parameter.getValue().getFirst());
         }
-        String key = exchange.getRequestHeaders().getFirst(Request.IDEMPOTENCY_KEY);
-        if (key != null) {
-            query.put(Request.IDEMPOTENCY_KEY, key);
+        for (String header : List.of(Request.IDEMPOTENCY_KEY, Request.LAST_EVENT_ID)) {
+            String value = exchange.getRequestHeaders().getFirst(header);
+            if (value != null) {
+                query.put(header, value);
+            }
         }
         String range = exchange.getRequestHeaders().getFirst(Request.RANGE);
         if (range != null && exchange.getRequestMethod().equalToString("GET")) {

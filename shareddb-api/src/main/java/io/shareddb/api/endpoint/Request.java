@@ -50,6 +50,9 @@ public record Request(
     /** Name of the header, which reaches handlers of {@code GET} as a parameter. */
     public static final String RANGE = "Range";
 
+    /** Name of the header that resumes server-sent events; it reaches handlers as a parameter of that name. */
+    public static final String LAST_EVENT_ID = "Last-Event-ID";
+
     public Request {
         path = Map.copyOf(path);
         query = Map.copyOf(query);
