@@ -12,7 +12,7 @@ import java.util.TimerTask;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What {@code GET /v1/events} streams: from any node, and from the next one when that falls silent. One thread.
+ * Server-sent events: from any node, and from the next one when that falls silent. One thread.
  *
  * @see <a href="https://html.spec.whatwg.org/multipage/server-sent-events.html">server-sent events</a>
  */
@@ -23,15 +23,22 @@ public final class EventStream {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final ManagementClient client;
+    private final ApiRequest source;
     private String lastId;
 
     /**
-     * Connects when it is followed.
+     * Of {@code GET /v1/events}. Connects when it is followed.
      *
      * @param lastId of the last event that is known; empty for what happens from now on
      */
     public EventStream(ManagementClient client, String lastId) {
+        this(client, ApiRequest.get("/v1/events"), lastId);
+    }
+
+    /** The same of another {@code source}. */
+    public EventStream(ManagementClient client, ApiRequest source, String lastId) {
         this.client = client;
+        this.source = source;
         this.lastId = lastId;
     }
 
@@ -62,18 +69,24 @@ public final class EventStream {
             } catch (IOException e) {
                 reason = "the node fell silent";
             } catch (UnreachableException | ApiException e) {
-                if (!connected || (e instanceof ApiException answer && answer.status() < 500)) {
+                if (!connected || (e instanceof ApiException answer && isFinal(answer))) {
                     throw e;
                 }
                 reason = String.valueOf(e.getMessage());
             }
             listener.interrupted(reason);
+            client.preferNextNode();
             TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
         }
     }
 
+    /** A node that is behind the one before it, or busy, may serve the stream later. */
+    private static boolean isFinal(ApiException answer) {
+        return answer.status() < 500 && answer.status() != 409 && answer.status() != 429;
+    }
+
     private ApiRequest request() {
-        ApiRequest request = ApiRequest.get("/v1/events").accepting("text/event-stream");
+        ApiRequest request = source.accepting("text/event-stream");
         return lastId.isEmpty() ? request : request.header("Last-Event-ID", lastId);
     }
 
@@ -82,6 +95,7 @@ public final class EventStream {
         try (SilenceGuard guard = new SilenceGuard(body);
                 BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
             String name = "message";
+            String id = lastId;
             StringBuilder data = new StringBuilder();
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 guard.heard();
@@ -91,12 +105,13 @@ public final class EventStream {
                     }
                     name = "message";
                     data.setLength(0);
+                    lastId = id; // not earlier: the stream may break within an event
                 } else if (line.startsWith("data:")) {
                     data.append(value(line)).append('\n');
                 } else if (line.startsWith("event:")) {
                     name = value(line);
                 } else if (line.startsWith("id:")) {
-                    lastId = value(line);
+                    id = value(line);
                 }
             }
             return true;

@@ -84,6 +84,12 @@ public final class ManagementClient {
         return answer.body();
     }
 
+    /** The next request tries another node first. */
+    void preferNextNode() {
+        int failed = current;
+        current = (failed + 1) % nodes.size();
+    }
+
     private <T> HttpResponse<T> send(ApiRequest request, HttpResponse.BodyHandler<T> handler)
             throws InterruptedException {
         StringJoiner problems = new StringJoiner("; ");

@@ -32,6 +32,7 @@ public final class ManagementCommands {
                         new BackupCommand(),
                         new RestoreCommand(),
                         new BranchCommand(),
+                        new ChangesCommand(),
                         new EventsCommand(),
                         new AuditCommand(),
                         new SecretCommand(),

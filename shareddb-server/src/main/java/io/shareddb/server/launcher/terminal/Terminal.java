@@ -76,6 +76,11 @@ public final class Terminal {
         return out;
     }
 
+    /** Whether nobody reads the output any more, as behind {@code | head}. */
+    public boolean closed() {
+        return out.checkError();
+    }
+
     public synchronized void print(String text) {
         out.println(text);
         out.flush();
