@@ -4,6 +4,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.EngineSummary;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.role.RoleView;
+import io.shareddb.replication.archive.LogArchive;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineProcess;
@@ -194,6 +195,13 @@ final class ProxyView implements ClusterAccess, CommitGate {
                         : joined.readBarrier();
             }
         };
+    }
+
+    @Override
+    public Optional<LogArchive> archive() {
+        return Optional.ofNullable(member)
+                .map(ClusterMember::archive)
+                .filter(archive -> archive.committed().epoch() != 0);
     }
 
     @Override

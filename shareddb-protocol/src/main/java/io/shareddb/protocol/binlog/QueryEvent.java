@@ -63,4 +63,14 @@ public record QueryEvent(long threadId, int error, String database, Bytes text) 
         }
         return true;
     }
+
+    /** Appends the event without status variables, timestamp and position. */
+    public void write(ByteBuf out, long serverId, Checksum checksum) {
+        byte[] name = database.getBytes(StandardCharsets.UTF_8);
+        EventWriter.write(out, EventType.QUERY, serverId, 0, 0, checksum, body -> {
+            body.writeIntLE((int) threadId).writeIntLE(0).writeByte(name.length);
+            body.writeShortLE(error).writeShortLE(0).writeBytes(name).writeByte(0);
+            text.write(body);
+        });
+    }
 }

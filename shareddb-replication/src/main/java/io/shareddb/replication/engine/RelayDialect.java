@@ -2,6 +2,7 @@ package io.shareddb.replication.engine;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.replication.gtid.EnginePosition;
+import java.util.List;
 
 /** How a binlog server answers this kind of engine, and what it rewrites in events. Stateless. */
 public interface RelayDialect {
@@ -36,4 +37,20 @@ public interface RelayDialect {
 
     /** Whether all events must carry that id, because the engine drops its own without a word. */
     boolean rewritesServerId();
+
+    /**
+     * Reads the GTID position of a reader outside the cluster, which may hold transactions of other sources too.
+     *
+     * @throws IllegalArgumentException if it is none
+     */
+    EnginePosition readerPosition(String text);
+
+    /** {@code reader} without the sources that do not occur in {@code history}. */
+    EnginePosition withoutOtherSources(EnginePosition reader, EnginePosition history);
+
+    /** What stands for a statement that a reader may not see, so that the reader counts its GTID as executed. */
+    List<String> emptyStatement();
+
+    /** The statements that a whole GTID event stands for, for readers that do not know such events. */
+    List<String> impliedBy(ByteBuf gtidEvent);
 }

@@ -50,7 +50,7 @@ final class EventStream {
         position = FIRST_EVENT;
         new RotateEvent(FIRST_EVENT, fileName()).writeArtificial(small.clear(), dialect.serverId(), Checksum.CRC32);
         whole(small);
-        format(formatDescription);
+        whole(detachedFormat(formatDescription, dialect));
     }
 
     private String fileName() {
@@ -58,14 +58,14 @@ final class EventStream {
     }
 
     /** The leader's own event, but for its place: it is not in our file. */
-    private void format(ByteBuffer event) throws IOException {
+    static ByteBuf detachedFormat(ByteBuffer event, RelayDialect dialect) {
         ByteBuf copy = Unpooled.copiedBuffer(event);
         copy.setByte(copy.readableBytes() - CHECKSUM_BYTES - 1, Checksum.CRC32.number()); // all events have it
         if (dialect.rewritesServerId()) {
             EventHeader.setServerId(copy, dialect.serverId());
         }
         FormatDescriptionEvent.detach(copy);
-        whole(copy);
+        return copy;
     }
 
     /** Tells from where on the stream goes. */

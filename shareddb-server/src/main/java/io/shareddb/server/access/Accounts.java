@@ -5,6 +5,7 @@ import io.shareddb.protocol.auth.LoginSecret;
 import io.shareddb.replication.engine.Credentials;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -42,6 +43,15 @@ public interface Accounts {
      */
     default CompletionStage<Boolean> mayWatch(Account account) {
         return CompletableFuture.completedFuture(account.identity().isEmpty());
+    }
+
+    /**
+     * The global privileges of {@code account} itself, without those of its roles.
+     *
+     * @return completes on any thread; fails if they cannot be read now
+     */
+    default CompletionStage<Set<String>> privileges(Account account) {
+        return CompletableFuture.completedFuture(Set.of());
     }
 
     /** One account, whose engine account has the same name and password. */

@@ -265,6 +265,18 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         }
     }
 
+    @Override
+    public CompletionStage<Set<String>> privileges(Account account) {
+        CompletableFuture<Set<String>> answer = new CompletableFuture<>();
+        complete(answer, answer, executor, () -> {
+            Source source = engine.get().orElseThrow(() -> new IOException("this node's engine does not run"));
+            try (Connection connection = source.administration().getConnection()) {
+                return privileges(connection, account);
+            }
+        });
+        return answer;
+    }
+
     private static Set<String> privileges(Connection connection, Account account) throws SQLException {
         String identity = account.identity().orElse(account.user() + "@%");
         int at = identity.lastIndexOf('@');

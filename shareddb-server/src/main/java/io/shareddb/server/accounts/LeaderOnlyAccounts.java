@@ -6,6 +6,7 @@ import io.shareddb.server.access.Accounts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -61,5 +62,10 @@ public final class LeaderOnlyAccounts implements Accounts {
     @Override
     public CompletionStage<Boolean> mayWatch(Account account) {
         return accounts.mayWatch(account);
+    }
+
+    @Override
+    public CompletionStage<Set<String>> privileges(Account account) {
+        return accounts.privileges(account);
     }
 }

@@ -2,6 +2,7 @@ package io.shareddb.server.cluster;
 
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.replication.restore.RestoreFence;
+import io.shareddb.replication.archive.LogArchive;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +34,11 @@ public interface ClusterAccess {
 
     /** What is committed, and how far this node is. */
     CommittedHistory history();
+
+    /** The transactions themselves, for threads that may block; empty until the cluster has had a leader. */
+    default Optional<LogArchive> archive() {
+        return Optional.empty();
+    }
 
     /** The engine of this node; empty while it does not run. */
     Optional<LocalEngine> engine();

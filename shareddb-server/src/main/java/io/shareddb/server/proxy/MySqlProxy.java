@@ -24,6 +24,7 @@ import io.shareddb.server.cluster.EngineCache;
 import io.shareddb.server.proxy.config.ProxyConfig;
 import io.shareddb.server.proxy.config.ProxyMetrics;
 import io.shareddb.server.routing.StatementShapes;
+import io.shareddb.server.session.BinlogReaders;
 import io.shareddb.server.session.CrashSuspects;
 import io.shareddb.server.session.IdleWatch;
 import io.shareddb.server.session.ProxyContext;
@@ -126,6 +127,7 @@ public final class MySqlProxy implements AutoCloseable {
                 pool,
                 new IdleWatch(config, sessions, pool),
                 new FailedLogins(System::nanoTime),
+                new BinlogReaders(),
                 new AuthWorker(authExecutor),
                 random);
         EventLoopGroup loops = EventLoops.start(config.eventLoops(), "proxy");

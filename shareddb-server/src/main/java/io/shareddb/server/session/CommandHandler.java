@@ -3,6 +3,8 @@ package io.shareddb.server.session;
 import static io.shareddb.protocol.wire.Packets.HEADER_BYTES;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.packet.ErrPacket;
@@ -16,6 +18,7 @@ import io.shareddb.replication.engine.StatementPolicy;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.cluster.LocalEngine;
 import io.shareddb.server.error.ProxyErrors;
+import io.shareddb.server.routing.BinlogStatement;
 import io.shareddb.server.routing.DumpedClusterTables;
 import io.shareddb.server.routing.KillStatement;
 import io.shareddb.server.routing.ProxyStatement;
@@ -62,11 +65,8 @@ final class CommandHandler implements CommandStream.Sink {
     static {
         REFUSED[CommandCode.SHUTDOWN] = "COM_SHUTDOWN";
         REFUSED[CommandCode.DEBUG] = "COM_DEBUG";
-        REFUSED[CommandCode.BINLOG_DUMP] = "COM_BINLOG_DUMP";
         REFUSED[CommandCode.TABLE_DUMP] = "COM_TABLE_DUMP";
         REFUSED[CommandCode.CONNECT_OUT] = "COM_CONNECT_OUT";
-        REFUSED[CommandCode.REGISTER_REPLICA] = "COM_REGISTER_SLAVE";
-        REFUSED[CommandCode.BINLOG_DUMP_GTID] = "COM_BINLOG_DUMP_GTID";
         REFUSED[CommandCode.CLONE] = "COM_CLONE";
         REFUSED[CommandCode.SUBSCRIBE_GROUP_REPLICATION_STREAM] = "COM_SUBSCRIBE_GROUP_REPLICATION_STREAM";
     }
@@ -108,6 +108,8 @@ final class CommandHandler implements CommandStream.Sink {
                 statements.showProcessList("", false);
             }
             case CommandCode.REFRESH -> refresh(packet);
+            case CommandCode.REGISTER_REPLICA, CommandCode.BINLOG_DUMP, CommandCode.BINLOG_DUMP_GTID ->
+                new BinlogCommands(session).execute(packet);
             case CommandCode.PROCESS_KILL -> {
                 long id = packet.readableBytes() < HEADER_BYTES + 5
                         ? 0
@@ -189,8 +191,13 @@ final class CommandHandler implements CommandStream.Sink {
                     .countedBy(session.recorder().counter(shape.get(), sql)));
             return;
         }
+        Optional<BinlogStatement> binlog = shape.isEmpty() ? BinlogStatement.parse(sql) : Optional.empty();
         if (isAboutSessions(sql, text.get())) {
             aboutSessions(sql, packet);
+        } else if (binlog.isPresent()) {
+            ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(packet)); // needs no release if it is not sent
+            packet.release();
+            new BinlogStatements(session).execute(binlog.get(), () -> query(sql, text.get(), shape, copy));
         } else {
             query(sql, text.get(), shape, packet);
         }

@@ -40,6 +40,7 @@ public record ProxyContext(
         BackendPool pool,
         IdleWatch idle,
         FailedLogins failedLogins,
+        BinlogReaders binlogReaders,
         AuthWorker authWorker,
         SecureRandom random) {
     /** As it is now. */

@@ -86,6 +86,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     private volatile @Nullable InFlightCommand inFlight; // others look how long it has been there
     private @Nullable CompletableFuture<OkPacket> opening;
     private boolean killed;
+    private boolean dumping; // another thread writes the binlog to the client
     private boolean ending;
     private boolean closed;
     private boolean answered; // the last command is, and the next one has not begun
@@ -227,7 +228,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
 
     /** A command is at hand, or what it left keeps the next one from beginning. */
     boolean isBusy() {
-        return current != null || answered;
+        return current != null || answered || dumping;
     }
 
     private Dispatcher dispatcher() {
@@ -313,6 +314,12 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
             login = known.withEnginesCollation();
         }
         startOver(state.journal().database());
+    }
+
+    /** The client gets the binlog until the session ends. That needs no engine, and outlives a leader. */
+    void beginDump() {
+        reset();
+        dumping = true;
     }
 
     private void startOver(String database) {
@@ -628,6 +635,10 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     }
 
     void refuseAndClose(ErrPacket error, int number) {
+        if (dumping) {
+            channel.close(); // an error might land in the middle of an event
+            return;
+        }
         if (failLogin(error)) {
             return;
         }
@@ -734,7 +745,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
                 known.holder().account().user(),
                 client(known),
                 database.isEmpty() ? null : database,
-                request == null ? "Sleep" : "Query",
+                dumping ? "Binlog Dump" : request == null ? "Sleep" : "Query",
                 Duration.ofNanos(System.nanoTime() - since).toMillis(),
                 request == null || executing != null ? "" : "Waiting for a node that can execute it",
                 request == null ? null : statementText(request),

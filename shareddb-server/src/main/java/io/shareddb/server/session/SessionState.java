@@ -36,6 +36,7 @@ final class SessionState {
     private boolean transactionLost;
     private boolean stateLost;
     private @Nullable Consistency consistency;
+    private BinlogSettings binlog = BinlogSettings.NONE;
     private long transactionNanos;
     private long minSeq;
     private long appliedSeq;
@@ -410,5 +411,13 @@ final class SessionState {
 
     void lastLink(ConnectionRole link) {
         lastLink = link;
+    }
+
+    BinlogSettings binlog() {
+        return binlog;
+    }
+
+    void binlog(BinlogSettings settings) {
+        binlog = settings;
     }
 }

@@ -119,9 +119,12 @@ class BadInputIT {
                 client.send(0, new byte[] {(byte) command});
                 client.expectError(1047);
             }
-            for (int command : new int[] {
-                CommandCode.BINLOG_DUMP, CommandCode.REGISTER_REPLICA, CommandCode.SHUTDOWN, CommandCode.DEBUG
-            }) {
+            for (int command :
+                    new int[] {CommandCode.BINLOG_DUMP, CommandCode.BINLOG_DUMP_GTID, CommandCode.REGISTER_REPLICA}) {
+                client.send(0, new byte[] {(byte) command, 0, 0, 0});
+                client.expectError(1835);
+            }
+            for (int command : new int[] {CommandCode.TABLE_DUMP, CommandCode.SHUTDOWN, CommandCode.DEBUG}) {
                 client.send(0, new byte[] {(byte) command, 0, 0, 0});
                 client.expectError(1235);
             }

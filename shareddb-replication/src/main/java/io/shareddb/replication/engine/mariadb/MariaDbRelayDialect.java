@@ -9,6 +9,9 @@ import io.shareddb.protocol.binlog.MariaDbGtidListEvent;
 import io.shareddb.replication.engine.RelayDialect;
 import io.shareddb.replication.engine.ReplicaSession;
 import io.shareddb.replication.gtid.EnginePosition;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 
 /**
  * What a replica of MariaDB wants to hear. Events keep their server id: engines start with
@@ -67,5 +70,33 @@ final class MariaDbRelayDialect implements RelayDialect {
     @Override
     public boolean rewritesServerId() {
         return false;
+    }
+
+    @Override
+    public EnginePosition readerPosition(String text) {
+        return new MariaDbPosition(Arrays.stream(text.split(",", -1))
+                .map(String::strip)
+                .filter(part -> !part.isEmpty())
+                .map(MariaDbGtid::parse)
+                .filter(gtid -> gtid.domain() == 0)
+                .max(Comparator.comparingLong(MariaDbGtid::sequence)));
+    }
+
+    /** Other sources have other domains, which positions do not hold. */
+    @Override
+    public EnginePosition withoutOtherSources(EnginePosition reader, EnginePosition history) {
+        return reader;
+    }
+
+    /** MariaDB's own placeholders begin with these words, so tools know them. */
+    @Override
+    public List<String> emptyStatement() {
+        return List.of("# Dummy event");
+    }
+
+    @Override
+    public List<String> impliedBy(ByteBuf gtidEvent) {
+        boolean standalone = MariaDbGtidEvent.read(gtidEvent, Checksum.CRC32).has(MariaDbGtidEvent.STANDALONE);
+        return standalone ? List.of() : List.of("BEGIN");
     }
 }

@@ -2,9 +2,12 @@ package io.shareddb.replication.engine.mysql;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.auth.CachingSha2Password;
+import io.shareddb.protocol.binlog.MySqlGtidSet;
 import io.shareddb.replication.engine.RelayDialect;
 import io.shareddb.replication.engine.ReplicaSession;
 import io.shareddb.replication.gtid.EnginePosition;
+import java.util.List;
+import java.util.TreeMap;
 
 /** What a replica of MySQL wants to hear. Its position is in the dump command; nothing needs to be said of it. */
 final class MySqlRelayDialect implements RelayDialect {
@@ -44,5 +47,28 @@ final class MySqlRelayDialect implements RelayDialect {
     @Override
     public boolean rewritesServerId() {
         return true;
+    }
+
+    @Override
+    public EnginePosition readerPosition(String text) {
+        return MySqlPosition.parse(text);
+    }
+
+    @Override
+    public EnginePosition withoutOtherSources(EnginePosition reader, EnginePosition history) {
+        var sources = new TreeMap<>(((MySqlPosition) reader).set().sources());
+        sources.keySet().retainAll(((MySqlPosition) history).set().sources().keySet());
+        return new MySqlPosition(new MySqlGtidSet(sources));
+    }
+
+    @Override
+    public List<String> emptyStatement() {
+        return List.of("BEGIN", "COMMIT");
+    }
+
+    /** {@code BEGIN} is an event of its own. */
+    @Override
+    public List<String> impliedBy(ByteBuf gtidEvent) {
+        return List.of();
     }
 }
