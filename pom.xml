@@ -55,6 +55,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <binlog-connector.version>0.40.2</binlog-connector.version>
     <mariadb-connector.version>3.5.11</mariadb-connector.version> <!-- a client of the proxy, with another idea of the protocol -->
     <playwright.version>1.64.0</playwright.version> <!-- drives an installed Chromium through the pages -->
     <axe.version>4.11.3</axe.version> <!-- what people with a screen reader or weak eyes could not use on a page -->
@@ -150,6 +151,11 @@
             <artifactId>protobuf-java</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.debezium</groupId>
+        <artifactId>mysql-binlog-connector-java</artifactId>
+        <version>${binlog-connector.version}</version>
       </dependency>
       <dependency>
         <groupId>org.mariadb.jdbc</groupId>
