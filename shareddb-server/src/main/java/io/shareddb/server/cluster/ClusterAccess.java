@@ -1,8 +1,8 @@
 package io.shareddb.server.cluster;
 
 import io.shareddb.cluster.role.RoleView;
-import io.shareddb.replication.restore.RestoreFence;
 import io.shareddb.replication.archive.LogArchive;
+import io.shareddb.replication.restore.RestoreFence;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;

@@ -229,7 +229,10 @@ class CommandsIT {
     void commandsThatGoPastTheLogAreRefusedByName() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
             try (CommandClient client = connect(proxy.port(), Agreed.DEPRECATE_EOF)) {
-                for (int command : new int[] {0x08, 0x0d, 0x12, 0x13, 0x14, 0x15, 0x1e, 0x20, 0x21}) {
+                for (int command : new int[] {0x12, 0x15, 0x1e}) { // of binlog readers: known, but these lack a body
+                    assertThat(error(client.ask(command, "")).number()).isEqualTo(1835);
+                }
+                for (int command : new int[] {0x08, 0x0d, 0x13, 0x14, 0x20, 0x21}) {
                     assertThat(error(client.ask(command, "")).number()).isEqualTo(1235);
                 }
                 assertThat(error(client.ask(CommandCode.REFRESH, bytes("80"))).message())
