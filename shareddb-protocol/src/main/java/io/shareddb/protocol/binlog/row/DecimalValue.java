@@ -17,7 +17,7 @@ final class DecimalValue {
 
     static BigDecimal read(ByteBuf row, int precision, int scale) {
         int whole = precision - scale;
-        int size = bytes(whole) + bytes(scale);
+        int size = size(precision, scale);
         byte[] content = Fields.readBytes(row, size).toByteArray();
         boolean negative = (content[0] & 0x80) == 0;
         content[0] ^= (byte) 0x80;
@@ -34,6 +34,11 @@ final class DecimalValue {
         group(digits, content, at, scale % GROUP);
         BigInteger unscaled = new BigInteger(digits.toString());
         return new BigDecimal(negative ? unscaled.negate() : unscaled, scale);
+    }
+
+    /** How many bytes a value takes. */
+    static int size(int precision, int scale) {
+        return bytes(precision - scale) + bytes(scale);
     }
 
     private static int bytes(int digits) {

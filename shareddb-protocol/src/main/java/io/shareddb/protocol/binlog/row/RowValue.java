@@ -72,6 +72,23 @@ public final class RowValue {
         };
     }
 
+    /** Moves past a value that is not NULL. Cheaper than reading it. */
+    static void skip(ByteBuf row, RowColumn column) {
+        int meta = column.meta();
+        switch (column.type()) {
+            case ColumnType.NEWDECIMAL -> Fields.skip(row, DecimalValue.size(meta & 0xff, meta >> 8));
+            case ColumnType.DATE -> Fields.skip(row, 3);
+            case RowColumn.TIME2 -> Fields.skip(row, 3L + (meta + 1) / 2);
+            case RowColumn.TIMESTAMP2 -> Fields.skip(row, 4L + (meta + 1) / 2);
+            case RowColumn.DATETIME2 -> Fields.skip(row, 5L + (meta + 1) / 2);
+            case ColumnType.STRING, ColumnType.VARCHAR, ColumnType.VAR_STRING, RowColumn.VARCHAR_COMPRESSED ->
+                Fields.skip(row, unsigned(row, meta > 255 ? 2 : 1));
+            case ColumnType.BLOB, RowColumn.BLOB_COMPRESSED, ColumnType.JSON, ColumnType.GEOMETRY, ColumnType.VECTOR ->
+                Fields.skip(row, unsigned(row, meta));
+            default -> read(row, column);
+        }
+    }
+
     private static Object whole(ByteBuf row, int bytes, boolean unsigned) {
         long value = unsigned(row, bytes);
         if (!unsigned) {

@@ -10,6 +10,7 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,47 @@ public final class RowsEvent {
      * @return how many there are
      */
     public static int read(ByteBuf event, Checksum checksum, TableMapEvent table, Consumer<Change> rows) {
+        return read(event, checksum, table, column -> true, rows);
+    }
+
+    /** The same for the columns at the {@code wanted} positions. The others are {@link RowValue#ABSENT}. */
+    public static int read(
+            ByteBuf event, Checksum checksum, TableMapEvent table, IntPredicate wanted, Consumer<Change> rows) {
+        Rows all = open(event, checksum, table);
+        int number = 0;
+        while (all.body().isReadable()) {
+            List<@Nullable Object> first = row(all.body(), table.columns(), all.there(), wanted);
+            rows.accept(
+                    switch (all.kind()) {
+                        case INSERT -> new Change(Kind.INSERT, null, first);
+                        case UPDATE ->
+                            new Change(Kind.UPDATE, first, row(all.body(), table.columns(), all.thereAfter(), wanted));
+                        case DELETE -> new Change(Kind.DELETE, first, null);
+                    });
+            number++;
+        }
+        return number;
+    }
+
+    /** The rows of {@code event} without decoding them. Those of an update come before and after, in turn. */
+    public static List<RowImage> images(ByteBuf event, Checksum checksum, TableMapEvent table) {
+        Rows all = open(event, checksum, table);
+        List<RowImage> images = new ArrayList<>();
+        ByteBuf body = all.body();
+        Bytes first = Bytes.of(all.there().bytes());
+        Bytes second = Bytes.of(all.thereAfter().bytes());
+        while (body.isReadable()) {
+            boolean even = images.size() % 2 == 0;
+            int start = body.readerIndex();
+            row(body, table.columns(), even ? all.there() : all.thereAfter(), column -> false);
+            images.add(new RowImage(even ? first : second, Bytes.of(body.slice(start, body.readerIndex() - start))));
+        }
+        return images;
+    }
+
+    private record Rows(Kind kind, ByteBuf body, Bits there, Bits thereAfter) {}
+
+    private static Rows open(ByteBuf event, Checksum checksum, TableMapEvent table) {
         int type = EventHeader.type(event);
         Kind kind = kind(type);
         if (kind == null) {
@@ -83,21 +125,10 @@ public final class RowsEvent {
         }
         Bits there = Bits.read(body, (int) count);
         Bits thereAfter = kind == Kind.UPDATE ? Bits.read(body, (int) count) : there;
-        int number = 0;
-        while (body.isReadable()) {
-            List<@Nullable Object> first = row(body, table.columns(), there);
-            rows.accept(
-                    switch (kind) {
-                        case INSERT -> new Change(kind, null, first);
-                        case UPDATE -> new Change(kind, first, row(body, table.columns(), thereAfter));
-                        case DELETE -> new Change(kind, first, null);
-                    });
-            number++;
-        }
-        return number;
+        return new Rows(kind, body, there, thereAfter);
     }
 
-    private static List<@Nullable Object> row(ByteBuf body, List<RowColumn> columns, Bits there) {
+    private static List<@Nullable Object> row(ByteBuf body, List<RowColumn> columns, Bits there, IntPredicate wanted) {
         Bits isNull = Bits.read(body, there.count());
         List<@Nullable Object> values = new ArrayList<>(columns.size());
         int present = 0;
@@ -105,8 +136,13 @@ public final class RowsEvent {
         for (int i = 0; i < columns.size(); i++) {
             if (!there.get(i)) {
                 values.add(RowValue.ABSENT);
+            } else if (isNull.get(present++)) {
+                values.add(null);
+            } else if (wanted.test(i)) {
+                values.add(RowValue.read(body, columns.get(i)));
             } else {
-                values.add(isNull.get(present++) ? null : RowValue.read(body, columns.get(i)));
+                RowValue.skip(body, columns.get(i));
+                values.add(RowValue.ABSENT);
             }
             if (columns.get(i).isCompressed()) {
                 Object value = values.get(i);
