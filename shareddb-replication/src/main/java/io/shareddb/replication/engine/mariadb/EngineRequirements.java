@@ -18,6 +18,7 @@ final class EngineRequirements {
             "binlog_format=ROW",
             "binlog_row_image=FULL",
             "binlog_row_metadata=FULL",
+            "log_bin_compress=OFF", // it would hide rows and markers from the history
             "binlog_annotate_row_events=OFF");
 
     private EngineRequirements() {}

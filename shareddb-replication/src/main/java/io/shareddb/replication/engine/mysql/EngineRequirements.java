@@ -32,6 +32,7 @@ final class EngineRequirements {
             new Setting("binlog_row_image", "FULL"),
             new Setting("binlog_row_metadata", "FULL"),
             new Setting("binlog_checksum", "CRC32"),
+            new Setting("binlog_transaction_compression", "0"), // it would hide rows and markers from the history
             new Setting("replica_preserve_commit_order", "1"));
 
     private static final List<Setting> SEMI_SYNC = List.of(
