@@ -32,6 +32,20 @@ final class EventReader {
         return !rest.isReadable() && !pieces.hasNext();
     }
 
+    /** Moves past the event that was too large for {@link #next}. */
+    void skip() {
+        long left = EventHeader.length(rest);
+        read += left;
+        while (left > rest.readableBytes()) {
+            if (!pieces.hasNext()) {
+                throw new MalformedPacketException("transaction ends in the middle of an event");
+            }
+            left -= rest.readableBytes();
+            rest = Unpooled.wrappedBuffer(pieces.next());
+        }
+        rest.skipBytes((int) left);
+    }
+
     /** The next event, valid for ever; null at the end, and in front of an event of more than 4 MB. */
     @Nullable
     ByteBuf next() {

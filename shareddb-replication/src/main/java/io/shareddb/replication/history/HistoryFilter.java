@@ -10,15 +10,36 @@ import java.util.regex.Pattern;
  * @param table {@code database.table} that they changed; empty: any
  * @param kind what they did; empty: anything
  * @param text part of their GTID, of a statement or of a table's name, in any case; empty: anything
+ * @param key of a row of {@code table} that they changed, as {@link RowKeys} writes it; empty: any
  */
-public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optional<String> text) {
+public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optional<String> text, Optional<String> key) {
+    public HistoryFilter {
+        if (key.isPresent() && table.isEmpty()) {
+            throw new IllegalArgumentException("key: " + key.get() + " (expected: together with a table)");
+        }
+    }
+
+    /** For any row. */
+    public HistoryFilter(Optional<String> table, Optional<Kind> kind, Optional<String> text) {
+        this(table, kind, text, Optional.empty());
+    }
+
     /** What a transaction did to at least one table. */
     public enum Kind {
         INSERT,
         UPDATE,
         DELETE,
         /** A statement that is in the history as text, mostly a change of definitions. */
-        SCHEMA
+        SCHEMA;
+
+        boolean isIn(TableCounts table) {
+            return switch (this) {
+                case INSERT -> table.inserted() > 0;
+                case UPDATE -> table.updated() > 0;
+                case DELETE -> table.deleted() > 0;
+                case SCHEMA -> false;
+            };
+        }
     }
 
     /** The cluster's own database, with its audit log: left out unless a table of it is asked for. */
@@ -27,13 +48,14 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
     private static final Pattern OWN_DEFINITION =
             Pattern.compile("CREATE (TABLE|DATABASE) IF NOT EXISTS shareddb(\\.|$)");
 
+    /** Looks at all but the key. */
     boolean matches(TransactionOverview transaction) {
         return (table.isPresent() || !isOwn(transaction))
                 && rowsMatch(transaction)
                 && text.map(part -> contains(transaction, part)).orElse(true);
     }
 
-    private static boolean isOwn(TransactionOverview transaction) {
+    static boolean isOwn(TransactionOverview transaction) {
         if (transaction.tables().isEmpty()) {
             return transaction.statements().stream()
                     .anyMatch(statement ->
@@ -60,13 +82,7 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
     }
 
     private boolean did(TableCounts table) {
-        return kind.map(wanted -> switch (wanted) {
-                    case INSERT -> table.inserted() > 0;
-                    case UPDATE -> table.updated() > 0;
-                    case DELETE -> table.deleted() > 0;
-                    case SCHEMA -> false;
-                })
-                .orElse(true);
+        return kind.map(wanted -> wanted.isIn(table)).orElse(true);
     }
 
     /** The statement may leave out the database. */

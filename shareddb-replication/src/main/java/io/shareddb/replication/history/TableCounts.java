@@ -13,8 +13,12 @@ import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
 public record TableCounts(String name, long inserted, long updated, long deleted) {
     /** One row of {@code name}. */
     public static TableCounts one(String name, Kind kind) {
+        return of(name, kind, 1);
+    }
+
+    static TableCounts of(String name, Kind kind, long rows) {
         return new TableCounts(
-                name, kind == Kind.INSERT ? 1 : 0, kind == Kind.UPDATE ? 1 : 0, kind == Kind.DELETE ? 1 : 0);
+                name, kind == Kind.INSERT ? rows : 0, kind == Kind.UPDATE ? rows : 0, kind == Kind.DELETE ? rows : 0);
     }
 
     /** With those of {@code other}, of the same table. */

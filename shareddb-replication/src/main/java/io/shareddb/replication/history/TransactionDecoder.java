@@ -14,7 +14,6 @@ import io.shareddb.replication.history.TransactionOverview.LoggedStatement;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the events of transactions. Stateless; reads files. */
 public final class TransactionDecoder {
     private static final int LONGEST_STATEMENT = 10_000;
-    private static final int MOST_STATEMENTS = 20;
+
     private static final int OBJECT_BYTES = 32;
     private static final Set<String> FRAME = Set.of("BEGIN", "COMMIT", "ROLLBACK");
 
@@ -41,16 +40,7 @@ public final class TransactionDecoder {
      * @param maxBytes how much of it is looked at
      */
     public static TransactionOverview overview(TransactionRecord transaction, long maxBytes) {
-        Counting counting = new Counting();
-        boolean complete = read(transaction, maxBytes, counting);
-        return new TransactionOverview(
-                transaction.seq(),
-                transaction.timestampMillis(),
-                transaction.gtid().text(),
-                transaction.eventBytes(),
-                List.copyOf(counting.counts.values()),
-                counting.statements,
-                complete);
+        return new TransactionScan(transaction).read(maxBytes);
     }
 
     /**
@@ -83,7 +73,7 @@ public final class TransactionDecoder {
         return changes;
     }
 
-    private static long heapBytes(@Nullable List<@Nullable Object> row) {
+    static long heapBytes(@Nullable List<@Nullable Object> row) {
         if (row == null) {
             return 0;
         }
@@ -142,32 +132,18 @@ public final class TransactionDecoder {
         return events.atEnd();
     }
 
-    private static void statement(ByteBuf event, Consumer<LoggedStatement> statements) {
+    /** {@code sql} up to the first word that announces a password. */
+    public static String withoutCredentials(String sql) {
+        return CREDENTIALS.matcher(sql).replaceFirst("$1 …");
+    }
+
+    static void statement(ByteBuf event, Consumer<LoggedStatement> statements) {
         QueryEvent query = QueryEvent.read(event, Checksum.CRC32);
-        String text = CREDENTIALS
-                .matcher(query.text().toString(StandardCharsets.UTF_8))
-                .replaceFirst("$1 …");
-        if (!FRAME.contains(text)) {
+        String text = withoutCredentials(query.text().toString(StandardCharsets.UTF_8));
+        if (!FRAME.contains(text) && !text.startsWith("SAVEPOINT ")) {
             statements.accept(new LoggedStatement(
                     query.database(),
                     text.length() > LONGEST_STATEMENT ? text.substring(0, LONGEST_STATEMENT) + " …" : text));
-        }
-    }
-
-    private static final class Counting implements Listener {
-        private final Map<String, TableCounts> counts = new LinkedHashMap<>();
-        private final List<LoggedStatement> statements = new ArrayList<>();
-
-        @Override
-        public void row(TableMapEvent table, RowsEvent.Change change) {
-            counts.merge(table.name(), TableCounts.one(table.name(), change.kind()), TableCounts::plus);
-        }
-
-        @Override
-        public void statement(LoggedStatement statement) {
-            if (statements.size() < MOST_STATEMENTS) {
-                statements.add(statement);
-            }
         }
     }
 }

@@ -3,22 +3,21 @@ package io.shareddb.replication.history;
 import io.shareddb.replication.archive.LogArchive;
 import io.shareddb.replication.archive.TransactionCursor;
 import io.shareddb.replication.archive.TransactionRecord;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for transactions in the archive, each time from its files; newest ones are found at once, others in the time that
- * reading takes. Thread-safe; blocks.
+ * Looks for transactions in the archive: by its index as far as there is one, else by reading. Thread-safe; blocks.
  */
 public final class TransactionHistory {
-    /** How much of a transaction is read to say what it did in short. */
-    private static final long OVERVIEW_BYTES = 1 << 20;
-
-    private static final int FIRST_STEP = 64;
-    private static final int LARGEST_STEP = 4096;
+    private static final int STEP_GROWTH = 8;
+    private static final int LARGEST_STEP = 1024;
 
     /** Transactions that are read for a chart; of more, some of each part stand for the others. */
     private static final int MOST_FOR_CHART = 20_000;
@@ -26,8 +25,23 @@ public final class TransactionHistory {
     private final LogArchive archive;
     private final Duration patience;
 
+    private final @Nullable HistoryIndex index;
+
+    /** Narrows a search to some transactions. */
+    @FunctionalInterface
+    public interface Selection {
+        /** {@code seq} if it is selected, else an older transaction to ask about next, or 0. */
+        long atOrBefore(long seq);
+    }
+
     /** @param patience how long one question may take */
     public TransactionHistory(LogArchive archive, Duration patience) {
+        this(archive, null, patience);
+    }
+
+    /** The same with an index. */
+    public TransactionHistory(LogArchive archive, @Nullable HistoryIndex index, Duration patience) {
+        this.index = index;
         this.archive = archive;
         this.patience = patience;
     }
@@ -52,6 +66,11 @@ public final class TransactionHistory {
         }
     }
 
+    /** The format description of the binlog that {@code transaction} comes from: a whole event. */
+    public ByteBuffer formatOf(TransactionRecord transaction) {
+        return archive.formatOf(transaction.epoch());
+    }
+
     /**
      * The newest transactions that match.
      *
@@ -61,62 +80,108 @@ public final class TransactionHistory {
      */
     public HistoryPage newest(HistoryFilter filter, long before, long fromMillis, int limit)
             throws InterruptedException {
+        return newest(filter, seq -> seq, before, fromMillis, limit);
+    }
+
+    /** The same among {@code selection}. */
+    public HistoryPage newest(HistoryFilter filter, Selection selection, long before, long fromMillis, int limit)
+            throws InterruptedException {
         long deadline = System.nanoTime() + patience.toNanos();
+        Candidates candidates = new Candidates(index, IndexTerms.anyOf(filter));
         List<TransactionOverview> found = new ArrayList<>();
         long oldest = Math.max(first(), archive.seqBefore(fromMillis) + 1);
         long end = Math.min(before, last() + 1);
-        int step = FIRST_STEP;
-        while (end > oldest && found.size() < limit) {
-            if (System.nanoTime() > deadline) {
-                return new HistoryPage(found, end, false);
-            }
-            long begin = Math.max(oldest, end - step);
-            List<TransactionOverview> part = overviews(begin, end);
-            Collections.reverse(part);
-            for (TransactionOverview transaction : part) {
-                if (found.size() < limit
-                        && transaction.timestampMillis() >= fromMillis
-                        && filter.matches(transaction)) {
-                    found.add(transaction);
+        long read = 0;
+        try (HistoryReader reader = new HistoryReader(archive, index)) {
+            // The log is read forwards only, so the search goes back in steps. The first step always finishes.
+            for (int step = 1;
+                    end > oldest && found.size() < limit;
+                    step = Math.min(LARGEST_STEP, step * STEP_GROWTH)) {
+                long wanted = Math.min(step, limit - found.size() + 2 * (read - found.size()));
+                Deque<Long> seqs = new ArrayDeque<>();
+                long seq = end - 1;
+                do {
+                    long next = candidates.atOrBefore(selection.atOrBefore(seq));
+                    if (next == seq) {
+                        seqs.addFirst(seq);
+                    }
+                    seq = Math.min(next, seq - 1);
+                } while (seq >= oldest
+                        && seqs.size() < wanted
+                        && !isPast(deadline)
+                        && (seqs.isEmpty() || seqs.getLast() - seq < LARGEST_STEP));
+                Deque<TransactionOverview> part = new ArrayDeque<>();
+                for (long candidate : seqs) {
+                    if (step > 1 && isPast(deadline)) {
+                        return new HistoryPage(found, end, false);
+                    }
+                    reader.matching(candidate, filter)
+                            .filter(match -> match.timestampMillis() >= fromMillis)
+                            .ifPresent(part::addFirst);
+                }
+                part.stream().limit(limit - found.size()).forEach(found::add);
+                read += seqs.size();
+                end = found.size() == limit ? found.get(limit - 1).seq() : seq + 1;
+                if (isPast(deadline)) {
+                    break;
                 }
             }
-            end = begin;
-            step = Math.min(LARGEST_STEP, step * 2);
         }
-        if (found.size() == limit) {
-            end = found.get(limit - 1).seq();
+        return new HistoryPage(found, end > oldest ? end : 0, end <= oldest || found.size() == limit);
+    }
+
+    private static boolean isPast(long deadline) {
+        return System.nanoTime() - deadline > 0;
+    }
+
+    /**
+     * How far a search for a marker has come.
+     *
+     * @param seq the transaction that has it, if it was found; else the first one that was not looked at
+     */
+    public record MarkerSearch(boolean found, long seq) {}
+
+    /**
+     * Looks for the transaction that was committed with {@code marker}, until the time is up.
+     *
+     * @param from the first transaction to look at
+     * @param to the last one, which is committed
+     * @throws IllegalStateException if the log has dropped one of them
+     */
+    public MarkerSearch findMarker(CommitMarker marker, long from, long to) throws InterruptedException {
+        long deadline = System.nanoTime() + patience.toNanos();
+        Candidates candidates = new Candidates(index, List.of(IndexTerms.marker(marker)));
+        long seq = from;
+        try (HistoryReader reader = new HistoryReader(archive, index)) {
+            while (seq <= to && (seq == from || !isPast(deadline))) {
+                long next = candidates.atOrAfter(seq);
+                if (next == seq) {
+                    TransactionScan scan = new TransactionScan(reader.transaction(seq));
+                    scan.read(Long.MAX_VALUE);
+                    if (scan.marker().equals(Optional.of(marker))) {
+                        return new MarkerSearch(true, seq);
+                    }
+                }
+                seq = Math.max(next, seq + 1);
+            }
         }
-        return new HistoryPage(found, end > oldest ? end : 0, true);
+        return new MarkerSearch(false, Math.min(seq, to + 1));
     }
 
     /** The first transaction that is not older than {@code millis} since 1970; one more than the newest if none is. */
     public long firstSince(long millis) throws InterruptedException {
-        long seq = Math.max(first(), archive.seqBefore(millis) + 1);
-        long last = last();
-        try (TransactionCursor cursor = archive.read(seq)) {
-            while (seq <= last) {
-                TransactionRecord next = cursor.next(patience);
-                if (next == null || next.timestampMillis() >= millis) {
-                    return seq;
-                }
-                seq = next.seq() + 1;
-            }
+        try (HistoryReader reader = new HistoryReader(archive, index)) {
+            return firstSince(reader, first(), millis);
         }
-        return last + 1;
     }
 
-    private List<TransactionOverview> overviews(long begin, long end) throws InterruptedException {
-        List<TransactionOverview> all = new ArrayList<>();
-        try (TransactionCursor cursor = archive.read(begin)) {
-            for (long seq = begin; seq < end; seq++) {
-                TransactionRecord next = cursor.next(patience);
-                if (next == null) {
-                    break;
-                }
-                all.add(TransactionDecoder.overview(next, OVERVIEW_BYTES));
-            }
+    private long firstSince(HistoryReader reader, long from, long millis) throws InterruptedException {
+        long seq = Math.max(from, archive.seqBefore(millis) + 1);
+        long last = last();
+        while (seq <= last && reader.timestampMillis(seq) < millis) {
+            seq++;
         }
-        return all;
+        return Math.min(seq, last + 1);
     }
 
     /**
@@ -130,11 +195,21 @@ public final class TransactionHistory {
         int sample = total <= MOST_FOR_CHART ? Integer.MAX_VALUE : MOST_FOR_CHART / parts;
         HistoryFilter filter = new HistoryFilter(table, Optional.empty(), Optional.empty());
         List<HistoryBucket> buckets = new ArrayList<>(parts);
-        long begin = firstSince(fromMillis);
-        for (int i = 0; i < parts; i++) {
-            long end = firstSince(fromMillis + (toMillis - fromMillis) * (i + 1) / parts);
-            buckets.add(bucket(overviews(begin, Math.min(end, begin + sample)), end - begin, filter));
-            begin = end;
+        long deadline = System.nanoTime() + patience.toNanos();
+        try (HistoryReader bounds = new HistoryReader(archive, index);
+                HistoryReader reader = new HistoryReader(archive, index)) {
+            long begin = firstSince(bounds, first(), fromMillis);
+            for (int i = 0; i < parts; i++) {
+                long end = firstSince(bounds, begin, fromMillis + (toMillis - fromMillis) * (i + 1) / parts);
+                List<TransactionOverview> read = new ArrayList<>();
+                for (long seq = begin;
+                        seq < end && read.size() < sample && (seq == begin || !isPast(deadline));
+                        seq++) {
+                    read.add(reader.overview(seq));
+                }
+                buckets.add(bucket(read, end - begin, filter));
+                begin = end;
+            }
         }
         return buckets;
     }
