@@ -17,13 +17,18 @@ final class CommitWaiters {
     private static final int REMEMBERED = 1 << 16;
 
     private final Map<Gtid, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
-    private final Map<Gtid, Boolean> recent = new ConcurrentHashMap<>();
+    private final Map<Gtid, Long> recent = new ConcurrentHashMap<>();
     private final Queue<Gtid> order = new ArrayDeque<>();
     private volatile @Nullable Gtid oldest;
 
     /** Whether {@code gtid} is one of the last 65,536. */
     boolean isRecent(Gtid gtid) {
         return recent.containsKey(gtid);
+    }
+
+    /** The sequence number of one of those; 0 for others. */
+    long seqOf(Gtid gtid) {
+        return recent.getOrDefault(gtid, 0L);
     }
 
     /** The first of those; empty while no more than those were ever committed here. */
@@ -44,8 +49,8 @@ final class CommitWaiters {
         }
     }
 
-    void committed(Gtid gtid) {
-        if (recent.put(gtid, Boolean.TRUE) == null) {
+    void committed(Gtid gtid, long seq) {
+        if (recent.put(gtid, seq) == null) {
             order.add(gtid);
             if (order.size() > REMEMBERED) {
                 recent.remove(order.remove());

@@ -117,7 +117,10 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         });
         boolean opened = history.epoch() != epochBefore || history.opening() != openingBefore;
         publish(opened);
-        inEntry.forEach(commits::committed); // whoever hears of a commit finds it in what is published
+        long seq = history.seq() - inEntry.size();
+        for (Gtid gtid : inEntry) {
+            commits.committed(gtid, ++seq); // whoever hears of a commit finds it in what is published
+        }
         inEntry.clear();
         if (opened
                 || transactionsSinceCheckpoint >= CHECKPOINT_TRANSACTIONS
@@ -246,6 +249,16 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      */
     public long accountsSeq() {
         return accountsSeq;
+    }
+
+    /** The sequence number of {@code gtid} if it is one of the last 65,536 transactions, else 0. Does not block. */
+    public long recentSeq(Gtid gtid) {
+        return commits.seqOf(gtid);
+    }
+
+    /** Tells the openings of one epoch apart. An epoch opens again when its leader's engine is restarted. */
+    public long opening() {
+        return openEpoch.opening();
     }
 
     /** What the open epoch has taken so far. */
