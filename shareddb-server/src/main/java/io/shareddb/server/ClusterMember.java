@@ -44,11 +44,13 @@ import io.shareddb.replication.log.ReplicatedLog;
 import io.shareddb.replication.log.raft.LogSettings;
 import io.shareddb.replication.log.raft.RaftReplicatedLog;
 import io.shareddb.replication.log.transport.NettyLogTransport;
+import io.shareddb.replication.outcome.CommitOutcomes;
 import io.shareddb.replication.snapshot.CopyForm;
 import io.shareddb.replication.snapshot.FileCopies;
 import io.shareddb.replication.snapshot.SnapshotSource;
 import io.shareddb.replication.tls.NodeTls;
 import io.shareddb.server.config.NodeConfig;
+import io.shareddb.server.history.NodeHistory;
 import io.shareddb.server.layout.NodeLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -92,6 +94,7 @@ final class ClusterMember implements AutoCloseable {
     private final MemberDirectory directory;
     private final ReplicatedLog log;
     private final LogArchive archive;
+    private final NodeHistory nodeHistory;
     private final Optional<EngineReplication> side;
     private final PeerStatusPoller poller;
     private final MembershipManager keeper;
@@ -191,6 +194,12 @@ final class ClusterMember implements AutoCloseable {
             role = full;
             status = new RoleStatus(full, parts, withoutLeader);
         }
+        nodeHistory = new NodeHistory(
+                id,
+                layout.archive(),
+                archive,
+                new CommitOutcomes.Leader(this::writableEpoch, this::readBarrier),
+                config.access().historyStatements());
         role.addListener(absence);
         leadership.role = role;
         history = new LogRetentionAdapter(config.nodeName(), log, archive, engine);
@@ -261,6 +270,7 @@ final class ClusterMember implements AutoCloseable {
             }
             opened.start(archive);
             logRuns = true;
+            nodeHistory.start();
         } catch (LogCorruptException e) {
             replacement.want(String.valueOf(e.getMessage()));
             throw e;
@@ -433,6 +443,15 @@ final class ClusterMember implements AutoCloseable {
         return archive;
     }
 
+    NodeHistory nodeHistory() {
+        return nodeHistory;
+    }
+
+    private long writableEpoch() {
+        RoleView view = role.view();
+        return view.writable() ? view.epoch() : 0;
+    }
+
     /** On the leader: the seq up to which everything is committed that was committed anywhere before this call. */
     CompletionStage<Long> readBarrier() {
         return log.readBarrier().thenCompose(archive::whenApplied).thenApply(applied -> archive.committed()
@@ -536,6 +555,7 @@ final class ClusterMember implements AutoCloseable {
         storageThread.shutdownNow();
         disk.close();
         history.close();
+        nodeHistory.close();
         side.ifPresent(EngineReplication::closeRelay);
         log.close();
         archive.close();

@@ -10,6 +10,8 @@ import io.shareddb.api.diagnostics.DiagnosticsEndpoints;
 import io.shareddb.api.endpoint.EndpointGroup;
 import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.history.HistoryEndpoints;
+import io.shareddb.api.history.OriginEndpoints;
+import io.shareddb.api.history.OutcomeEndpoints;
 import io.shareddb.api.management.ManagementServer;
 import io.shareddb.api.management.ManagementService;
 import io.shareddb.api.management.NodeDetails;
@@ -20,11 +22,11 @@ import io.shareddb.api.original.OriginalEndpoints;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.replication.archive.LogArchive;
-import io.shareddb.replication.history.TransactionHistory;
 import io.shareddb.replication.log.NodeId;
 import io.shareddb.server.access.ClientAddresses;
 import io.shareddb.server.accounts.EngineAccounts;
 import io.shareddb.server.config.NodeConfig;
+import io.shareddb.server.history.NodeHistory;
 import io.shareddb.server.layout.NodeLayout;
 import io.shareddb.server.management.Diagnostics;
 import io.shareddb.server.management.EngineVariables;
@@ -35,7 +37,6 @@ import io.shareddb.server.proxy.MySqlProxy;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,6 @@ import javax.net.ssl.SSLContext;
  * @param audit records changes
  */
 record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWriter audit) {
-    private static final Duration HISTORY_PATIENCE = Duration.ofSeconds(2);
 
     /**
      * What the API needs of its node.
@@ -147,10 +147,7 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
         features.addAll(backups.endpoints());
         features.add(new OriginalBackupEndpoints(backups.endpoints()));
         features.add(new DataEndpoints(data, backups::at));
-        features.add(new HistoryEndpoints(
-                () -> node.archive().map(archive -> new TransactionHistory(archive, HISTORY_PATIENCE)),
-                data,
-                Clock.systemUTC()));
+        features.addAll(history(node, nodes, data));
         features.add(new ChangeEndpoints(
                 node::archive, () -> node.view().refusesReads().isPresent()));
         features.add(activity.sessions());
@@ -170,6 +167,17 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
                 cleanup.add("management API", server),
                 cluster.monitor(),
                 access.access().audit().orElseThrow());
+    }
+
+    private static List<EndpointGroup> history(Node node, NodeRequests nodes, SqlConnections data) {
+        ProxyView view = node.view();
+        OriginEndpoints origins =
+                new OriginEndpoints(() -> view.nodeHistory().map(NodeHistory::origins), nodes, node::nameOf);
+        return List.of(
+                new HistoryEndpoints(
+                        () -> view.nodeHistory().map(NodeHistory::transactions), origins, data, Clock.systemUTC()),
+                origins,
+                new OutcomeEndpoints(() -> view.nodeHistory().map(NodeHistory::outcomes)));
     }
 
     private static ProxySqlConnections connections(Node node, Cleanup cleanup) {

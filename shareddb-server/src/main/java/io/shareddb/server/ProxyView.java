@@ -19,6 +19,7 @@ import io.shareddb.server.cluster.CommitGate;
 import io.shareddb.server.cluster.CommittedHistory;
 import io.shareddb.server.cluster.LocalEngine;
 import io.shareddb.server.cluster.NodeNumber;
+import io.shareddb.server.history.NodeHistory;
 import io.shareddb.server.management.EngineMonitor;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -66,6 +67,11 @@ final class ProxyView implements ClusterAccess, CommitGate {
     @Override
     public Optional<RestoreFence> restoreFence() {
         return Optional.of(fence);
+    }
+
+    @Override
+    public Optional<NodeHistory> nodeHistory() {
+        return Optional.ofNullable(member).map(ClusterMember::nodeHistory);
     }
 
     @Override

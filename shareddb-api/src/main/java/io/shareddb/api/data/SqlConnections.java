@@ -15,6 +15,11 @@ public interface SqlConnections {
      */
     SqlSession open(Caller caller, Options options) throws SQLException;
 
+    /** The same for a session that may send {@code BINLOG} statements. It must never execute a caller's own SQL. */
+    default SqlSession openForReplay(Caller caller, Options options) throws SQLException {
+        return open(caller, options);
+    }
+
     /**
      * How a session is to be.
      *

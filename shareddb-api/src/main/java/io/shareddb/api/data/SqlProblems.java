@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.Set;
 
 /** Errors of the database as problems. Their code is what MySQL's own client shows. Stateless. */
-final class SqlProblems {
+public final class SqlProblems {
     private static final int READ_ONLY_TRANSACTION = 1792;
     private static final int SYNTAX = 1064;
     private static final String MANUAL = "; check the manual";
@@ -18,7 +18,8 @@ final class SqlProblems {
 
     private SqlProblems() {}
 
-    static ProblemException of(SQLException error) {
+    /** With the status that fits the error. */
+    public static ProblemException of(SQLException error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             if (cause instanceof ProblemException refusal) { // of the session, which the driver has wrapped
                 return refusal;

@@ -4,6 +4,7 @@ import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowValue;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.replication.history.RowChange;
+import io.shareddb.replication.history.RowKeys;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,9 +41,7 @@ record ChangeView(
         return new ChangeView(
                 change.table().name(),
                 change.change().kind().name().toLowerCase(Locale.ROOT),
-                change.table().key().stream()
-                        .map(column -> String.valueOf(json(present.get(column))))
-                        .collect(Collectors.joining(",")),
+                RowKeys.text(change.table(), present),
                 names(change.table().columns()),
                 values(before),
                 values(after));

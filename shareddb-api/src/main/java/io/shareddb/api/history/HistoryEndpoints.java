@@ -1,7 +1,9 @@
 package io.shareddb.api.history;
 
 import io.shareddb.api.data.SqlConnections;
+import io.shareddb.api.data.SqlProblems;
 import io.shareddb.api.data.SqlSession;
+import io.shareddb.api.endpoint.Caller;
 import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
 import io.shareddb.api.endpoint.Request;
@@ -14,19 +16,27 @@ import io.shareddb.replication.archive.TransactionRecord;
 import io.shareddb.replication.history.HistoryBucket;
 import io.shareddb.replication.history.HistoryFilter;
 import io.shareddb.replication.history.HistoryPage;
+import io.shareddb.replication.history.RowChange;
+import io.shareddb.replication.history.RowSearch;
 import io.shareddb.replication.history.TransactionDecoder;
 import io.shareddb.replication.history.TransactionHistory;
 import io.shareddb.replication.history.TransactionOverview;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +44,19 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class HistoryEndpoints implements EndpointGroup {
+    static final Caller CLUSTER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
+
     private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
     private static final int BUCKETS = 120;
     private static final int WAIT_SECONDS = 15;
     private static final int PAGE_BYTES = 2 << 20;
+    private static final int ROW_BYTES = 64 << 10;
+    private static final SqlConnections.Options UNDOING =
+            new SqlConnections.Options("", true, "node", Duration.ofMinutes(2));
 
     private final Supplier<Optional<TransactionHistory>> history;
     private final SqlConnections connections;
+    private final OriginEndpoints origins;
     private final Clock clock;
     private final Semaphore readers = new Semaphore(2, true);
 
@@ -50,7 +66,12 @@ public final class HistoryEndpoints implements EndpointGroup {
      * @param history empty before it is a member
      * @param connections to change rows on behalf of callers
      */
-    public HistoryEndpoints(Supplier<Optional<TransactionHistory>> history, SqlConnections connections, Clock clock) {
+    public HistoryEndpoints(
+            Supplier<Optional<TransactionHistory>> history,
+            OriginEndpoints origins,
+            SqlConnections connections,
+            Clock clock) {
+        this.origins = origins;
         this.history = history;
         this.connections = connections;
         this.clock = clock;
@@ -63,8 +84,14 @@ public final class HistoryEndpoints implements EndpointGroup {
      * @param before for the next page, {@code ?before=}; null if there are no older ones
      * @param complete false if the time was up before enough were found; {@code before} goes on
      * @param oldest sequence number of the oldest transaction that is kept
+     * @param missing nodes that did not tell who made their transactions
      */
-    record Page(List<TransactionView> items, @Nullable String before, boolean complete, String oldest) {}
+    record Page(
+            List<TransactionView> items,
+            @Nullable String before,
+            boolean complete,
+            String oldest,
+            Set<String> missing) {}
 
     /** The answer to {@code GET /v1/transactions/histogram}. */
     record Chart(String from, double bucketSeconds, List<HistoryBucket> buckets) {}
@@ -100,28 +127,80 @@ public final class HistoryEndpoints implements EndpointGroup {
     }
 
     private TransactionHistory history() {
-        return history.get()
-                .orElseThrow(() -> new ProblemException(
-                        Problem.unavailable("this node is no member of a cluster yet, and has no history")));
+        return history.get().orElseThrow(HistoryEndpoints::noMember);
     }
 
-    private Response list(Request request) throws InterruptedException {
+    static ProblemException noMember() {
+        return new ProblemException(Problem.unavailable("this node is no member of a cluster yet, and has no history"));
+    }
+
+    private static HistoryFilter filter(Request request) {
+        Optional<String> table = request.query("table");
+        Optional<String> key = request.query("key");
+        if (key.isPresent() && table.isEmpty()) {
+            throw new ProblemException(Problem.badRequest("key (expected: together with a table)"));
+        }
+        if (key.isPresent() && !maySeeRows(request, table.get())) {
+            throw new ProblemException(Problem.forbidden("only administrators see the rows of " + table.get()));
+        }
+        return new HistoryFilter(table, kind(request), request.query("text"), key);
+    }
+
+    private static boolean maySeeRows(Request request, String table) {
+        return request.caller().scope() == Scope.ADMIN || !Reversal.isOfSystem(table);
+    }
+
+    private Response list(Request request) throws InterruptedException, IOException {
         TransactionHistory known = history();
-        HistoryFilter filter = new HistoryFilter(request.query("table"), kind(request), request.query("text"));
+        HistoryFilter filter = filter(request);
         Period period = period(request);
         long before = request.query("before").map(HistoryEndpoints::seq).orElse(Long.MAX_VALUE);
         if (request.query("to").isPresent()) {
             before = Math.min(before, known.firstSince(period.to().toEpochMilli()));
         }
-        HistoryPage page =
-                known.newest(filter, before, period.from().toEpochMilli(), request.query("limit", 50, 1, 1000));
+        Set<String> missing = new TreeSet<>();
+        TransactionHistory.Selection selection = request.query("account")
+                .map(account -> origins.madeBy(account, missing))
+                .orElse(seq -> seq);
+        HistoryPage page = known.newest(
+                filter, selection, before, period.from().toEpochMilli(), request.query("limit", 50, 1, 1000));
+        List<TransactionView> items = views(page.transactions(), filter, missing);
+        long next = items.size() < page.transactions().size()
+                ? page.transactions().get(items.size() - 1).seq()
+                : page.before();
         return Response.json(new Page(
-                page.transactions().stream()
-                        .map(transaction -> TransactionView.of(transaction, null))
-                        .toList(),
-                page.before() == 0 ? null : String.valueOf(page.before()),
+                items,
+                next == 0 ? null : String.valueOf(next),
                 page.complete(),
-                String.valueOf(known.first())));
+                String.valueOf(known.first()),
+                missing));
+    }
+
+    /** With the changes of the row that {@code filter} names, if any. They end early where those are large. */
+    private List<TransactionView> views(
+            List<TransactionOverview> transactions, HistoryFilter filter, Set<String> missing)
+            throws InterruptedException, IOException {
+        Map<Long, OriginView> made = origins.find(
+                transactions.stream().map(TransactionOverview::seq).collect(Collectors.toSet()), false, missing);
+        List<TransactionView> views = new ArrayList<>();
+        long bytes = 0;
+        for (TransactionOverview transaction : transactions) {
+            List<ChangeView> shown = null;
+            if (filter.key().isPresent()) {
+                List<RowChange> changes = RowSearch.changes(
+                        find(history(), transaction.seq()),
+                        filter.table().orElseThrow(),
+                        filter.key().get(),
+                        ROW_BYTES);
+                bytes += changes.stream().mapToLong(RowChange::heapBytes).sum();
+                shown = changes.stream().map(ChangeView::of).toList();
+            }
+            views.add(TransactionView.of(transaction, made.get(transaction.seq()), shown));
+            if (bytes > PAGE_BYTES) {
+                break;
+            }
+        }
+        return views;
     }
 
     private Response chart(Request request) throws InterruptedException {
@@ -134,16 +213,21 @@ public final class HistoryEndpoints implements EndpointGroup {
                 history().chart(from, to, BUCKETS, request.query("table"))));
     }
 
-    private Response one(Request request) throws InterruptedException {
+    private Response one(Request request) throws InterruptedException, IOException {
         TransactionRecord transaction = find(history(), seq(request.path("seq")));
         int offset = request.query("offset", 0, 0, Integer.MAX_VALUE);
         int limit = request.query("limit", 200, 0, 10_000);
         try {
             TransactionOverview overview = TransactionDecoder.overview(transaction, 64 << 20);
+            boolean statements = request.caller().scope() == Scope.ADMIN
+                    || (overview.complete()
+                            && overview.tables().stream().allMatch(table -> maySeeRows(request, table.name())));
             return Response.json(TransactionView.of(
                     overview,
+                    origins.find(Set.of(overview.seq()), statements, new TreeSet<>())
+                            .get(overview.seq()),
                     TransactionDecoder.changes(transaction, offset, limit, PAGE_BYTES).stream()
-                            .filter(change -> request.caller().scope() == Scope.ADMIN || !Reversal.isOfSystem(change))
+                            .filter(change -> maySeeRows(request, change.table().name()))
                             .map(ChangeView::of)
                             .toList()));
         } catch (MalformedPacketException e) {
@@ -155,15 +239,19 @@ public final class HistoryEndpoints implements EndpointGroup {
         }
     }
 
-    private Response revert(Request request) throws InterruptedException, SQLException {
+    private Response revert(Request request) throws InterruptedException {
         TransactionRecord transaction = find(history(), seq(request.path("seq")));
         String asked = request.json().path("onConflict").asText("refuse");
         OnConflict onConflict = OnConflict.of(asked)
                 .orElseThrow(() -> new ProblemException(
                         Problem.badRequest("onConflict: " + asked + " (expected: refuse, keep or overwrite)")));
-        try (SqlSession session = connections.open(request.caller(), SqlConnections.Options.writing())) {
-            Reversal reversal = new Reversal(session, transaction, onConflict);
+        try (SqlSession catalog = connections.open(CLUSTER, UNDOING);
+                SqlSession session = connections.openForReplay(request.caller(), UNDOING)) {
+            Reversal reversal = new Reversal(
+                    session, catalog.connection(), transaction, history().formatOf(transaction), onConflict);
             return Response.json(request.dryRun() ? reversal.preview() : reversal.execute());
+        } catch (SQLException e) {
+            throw SqlProblems.of(e);
         }
     }
 

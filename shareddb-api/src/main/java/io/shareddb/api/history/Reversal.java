@@ -7,10 +7,13 @@ import io.shareddb.api.store.ClusterTables;
 import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.replication.archive.TransactionRecord;
+import io.shareddb.replication.history.LoggedRow;
 import io.shareddb.replication.history.RowChange;
 import io.shareddb.replication.history.TableCounts;
 import io.shareddb.replication.history.TransactionDecoder;
 import io.shareddb.replication.history.TransactionOverview;
+import java.nio.ByteBuffer;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -19,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,17 +33,36 @@ import org.jspecify.annotations.Nullable;
 final class Reversal {
     private static final int MOST_ROWS = 100_000;
     private static final int MOST_BYTES = 16 << 20;
+    private static final int MOST_ROWS_WITH_TRIGGERS = 20_000;
+    private static final int MOST_BYTES_WITH_TRIGGERS = 4 << 20;
     private static final int MOST_CONFLICTS = 100;
     private static final Set<String> SYSTEM = Set.of("mysql", ClusterTables.DATABASE);
 
     private final SqlSession session;
+    private final Connection catalog;
+    private final ByteBuffer format;
+    private final Set<String> cascaded = new TreeSet<>();
     private final TransactionRecord transaction;
     private final OnConflict onConflict;
     private final Map<Long, RevertedTable> tables = new HashMap<>();
     private final Map<String, TableCounts> counts = new LinkedHashMap<>();
     private final List<Conflict> conflicts = new ArrayList<>();
 
-    Reversal(SqlSession session, TransactionRecord transaction, OnConflict onConflict) {
+    /**
+     * Changes nothing yet.
+     *
+     * @param session of the caller, which may send {@code BINLOG} statements
+     * @param catalog of an account that sees all definitions
+     * @param format the description of the transaction's binlog
+     */
+    Reversal(
+            SqlSession session,
+            Connection catalog,
+            TransactionRecord transaction,
+            ByteBuffer format,
+            OnConflict onConflict) {
+        this.catalog = catalog;
+        this.format = format;
         this.session = session;
         this.transaction = transaction;
         this.onConflict = onConflict;
@@ -69,6 +92,7 @@ final class Reversal {
      * @param rows that change
      * @param tables and what happens to their rows
      * @param conflicts the first hundred
+     * @param notes what may not be restored; also among the checks
      */
     record Result(
             @Nullable String seq,
@@ -76,7 +100,8 @@ final class Reversal {
             List<Check> checks,
             long rows,
             List<TableCounts> tables,
-            List<Conflict> conflicts) {}
+            List<Conflict> conflicts,
+            List<String> notes) {}
 
     /** @param level {@code ok}, {@code warn} or {@code error} */
     record Check(String level, String text) {}
@@ -97,12 +122,12 @@ final class Reversal {
         try {
             revertAll();
             if (!allowed()) {
-                Conflict first = conflicts.get(0);
+
                 throw new ProblemException(new Problem(
                         409,
                         "changed-since",
                         conflicts.size() + " rows have changed since transaction " + transaction.seq(),
-                        "the first one is " + first.table() + " " + first.key() + "; nothing was reverted",
+                        "they include " + places() + "; nothing was reverted",
                         "Ask with ?dryRun=true for all of them; \"onConflict\": \"keep\" leaves them as they are, \"overwrite\""
                                 + " reverts them too."));
             }
@@ -123,7 +148,7 @@ final class Reversal {
     private Result result(@Nullable String seq) {
         List<TableCounts> changed = List.copyOf(counts.values());
         long rows = changed.stream().mapToLong(TableCounts::rows).sum();
-        return new Result(seq, allowed(), checks(rows), rows, changed, conflicts);
+        return new Result(seq, allowed(), checks(rows), rows, changed, conflicts, notes());
     }
 
     private List<Check> checks(long rows) {
@@ -138,7 +163,14 @@ final class Reversal {
                         case OVERWRITE -> "Newer changes are lost: " + places() + ".";
                     }));
         }
+        notes().forEach(note -> checks.add(new Check("warn", note)));
         return checks;
+    }
+
+    private List<String> notes() {
+        return cascaded.stream()
+                .map(table -> "Rows of " + table + " that a foreign key deleted or changed may not be restored.")
+                .toList();
     }
 
     private String places() {
@@ -160,15 +192,24 @@ final class Reversal {
             throw refused("it changed no rows; changes of definitions are not reverted");
         }
 
-        if (changes.stream().anyMatch(Reversal::isOfSystem)) {
+        if (whole.statements().stream().anyMatch(statement -> statement.text().startsWith("ROLLBACK"))) {
+            throw refused("it was partly rolled back, and the log does not say which rows stayed");
+        }
+        if (whole.tables().stream().map(TableCounts::name).anyMatch(Reversal::isOfSystem)) {
             throw refused("it changed accounts, tokens, secrets or the audit log");
         }
+        List<LoggedRow> logged = prepare(changes);
         run("SET time_zone='+00:00', sql_mode='NO_AUTO_VALUE_ON_ZERO'"); // values as the history has them
         run("START TRANSACTION");
         for (int i = changes.size() - 1; i >= 0; i--) {
             RowChange change = changes.get(i);
             RevertedTable table = table(change.table());
-            List<Conflict> found = table.revert(change.change(), onConflict == OnConflict.OVERWRITE);
+            int position = i;
+            if (change.change().kind() == Kind.DELETE) {
+                table.current().cascades().forEach(key -> cascaded.add(key.database() + "." + key.table()));
+            }
+            List<Conflict> found =
+                    table.revert(change.change(), () -> logged.get(position), onConflict == OnConflict.OVERWRITE);
             if (found.isEmpty() || onConflict == OnConflict.OVERWRITE) {
                 String name = change.table().name();
                 counts.merge(
@@ -178,9 +219,30 @@ final class Reversal {
         }
     }
 
-    /** Whether {@code change} is one of the tables that decide who may do what, and record who did. */
-    static boolean isOfSystem(RowChange change) {
-        return SYSTEM.contains(change.table().database());
+    /** Reads the definitions of the tables. Returns the rows as they are logged if there are triggers, else none. */
+    private List<LoggedRow> prepare(List<RowChange> changes) throws SQLException {
+        catalog.setAutoCommit(false); // so that the leader answers
+        boolean triggers = false;
+        for (RowChange change : changes) {
+            triggers |= table(change.table()).current().hasTriggers();
+        }
+        if (!triggers) {
+            return List.of();
+        }
+        if (changes.size() > MOST_ROWS_WITH_TRIGGERS || transaction.eventBytes() > MOST_BYTES_WITH_TRIGGERS) {
+            throw refused("it is too large for tables with triggers (expected: at most " + MOST_ROWS_WITH_TRIGGERS
+                    + " rows and " + (MOST_BYTES_WITH_TRIGGERS >> 20) + " MB)");
+        }
+        List<LoggedRow> logged = LoggedRow.allOf(transaction);
+        for (String sql : logged.get(0).setup(format)) {
+            run(sql);
+        }
+        return logged;
+    }
+
+    /** Whether {@code table}, with its database, is one of those that decide who may do what, and record who did. */
+    static boolean isOfSystem(String table) {
+        return SYSTEM.stream().anyMatch(database -> table.startsWith(database + "."));
     }
 
     private static Kind opposite(Kind kind) {
@@ -194,7 +256,7 @@ final class Reversal {
     private RevertedTable table(TableMapEvent map) throws SQLException {
         RevertedTable known = tables.get(map.tableId());
         if (known == null) {
-            known = RevertedTable.open(session.connection(), map, this::refused);
+            known = RevertedTable.open(session.connection(), map, CurrentTable.read(catalog, map), this::refused);
             tables.put(map.tableId(), known);
         }
         return known;

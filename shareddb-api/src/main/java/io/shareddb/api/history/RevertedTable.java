@@ -3,10 +3,14 @@ package io.shareddb.api.history;
 import io.shareddb.api.history.Reversal.Conflict;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.protocol.binlog.row.RowColumn;
+import io.shareddb.protocol.binlog.row.RowImage;
 import io.shareddb.protocol.binlog.row.RowValue;
 import io.shareddb.protocol.binlog.row.RowsEvent.Change;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
+import io.shareddb.replication.history.LoggedRow;
+import io.shareddb.replication.history.RowKeys;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.Connection;
@@ -14,28 +18,51 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;
+import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A table with rows that are reverted. One thread, within a transaction of the caller's. */
+/**
+ * A table with rows that are reverted. One thread, within a transaction of the caller's.
+ *
+ * <p>Triggers must not run: what they did is among the changes that are reverted. So a table that has any is written
+ * with {@code BINLOG} statements. Others get plain SQL, which needs no further privilege.
+ */
 final class RevertedTable {
+    private static final int SHOWN_LENGTH = 1000;
+
     private final Connection connection;
     private final TableMapEvent table;
     private final String sqlName;
     private final List<Integer> written;
 
-    private RevertedTable(Connection connection, TableMapEvent table, List<Integer> written) {
+    private final CurrentTable current;
+    private final Function<String, ProblemException> refused;
+
+    private RevertedTable(
+            Connection connection,
+            TableMapEvent table,
+            CurrentTable current,
+            Function<String, ProblemException> refused) {
+        this.current = current;
+        this.refused = refused;
         this.connection = connection;
         this.table = table;
         this.sqlName = name(table.database()) + "." + name(table.table());
-        this.written = written;
+        this.written = IntStream.range(0, table.columns().size())
+                .filter(column -> !current.generated()
+                        .contains(table.columns().get(column).name()))
+                .boxed()
+                .toList();
     }
 
     private static String name(String name) {
@@ -47,155 +74,116 @@ final class RevertedTable {
      *
      * @param refused makes the error for a table whose rows cannot be reverted
      */
-    static RevertedTable open(Connection connection, TableMapEvent table, Function<String, ProblemException> refused)
+    static RevertedTable open(
+            Connection connection,
+            TableMapEvent table,
+            CurrentTable current,
+            Function<String, ProblemException> refused)
             throws SQLException {
         if (table.columns().stream().anyMatch(column -> column.name().isEmpty())) {
             throw refused.apply("the engine's binlog does not name columns (binlog_row_metadata)");
         }
-        Set<String> all = names(
-                connection,
-                table,
-                "SELECT column_name FROM information_schema.columns WHERE table_schema=? AND table_name=?");
-        Set<String> generated = names(
-                connection,
-                table,
-                "SELECT column_name FROM information_schema.columns WHERE table_schema=? AND table_name=?"
-                        + " AND generation_expression IS NOT NULL AND generation_expression<>''");
-        Set<String> then = table.columns().stream().map(RowColumn::name).collect(Collectors.toSet());
-        if (!all.equals(then)) {
-            throw refused.apply(table.name() + " has other columns now than then: " + all);
+        List<String> then = table.columns().stream().map(RowColumn::name).toList();
+        boolean same = current.hasTriggers()
+                ? then.equals(current.columns())
+                : Set.copyOf(then).equals(Set.copyOf(current.columns()));
+        if (!same) {
+            throw refused.apply(table.name() + " is gone, or has other columns now than then");
         }
-        Set<String> triggers = names(
-                connection,
-                table,
-                "SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema=? AND event_object_table=?");
-        if (!triggers.isEmpty()) {
-            throw refused.apply(table.name() + " has triggers, which would run again: " + triggers);
-        }
-        List<Integer> written = new ArrayList<>();
-        for (int i = 0; i < table.columns().size(); i++) {
-            if (!generated.contains(table.columns().get(i).name())) {
-                written.add(i);
-            }
-        }
-        return new RevertedTable(connection, table, written);
+        return new RevertedTable(connection, table, current, refused);
     }
 
-    private static Set<String> names(Connection connection, TableMapEvent table, String sql) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.setString(1, table.database());
-            statement.setString(2, table.table());
-            Set<String> names = new HashSet<>();
-            try (ResultSet rows = statement.executeQuery()) {
-                while (rows.next()) {
-                    names.add(rows.getString(1));
-                }
-            }
-            return names;
-        }
+    CurrentTable current() {
+        return current;
     }
 
     /**
      * Reverts one change.
      *
+     * @param logged the same change; asked for if the table has triggers
      * @param force also if the row has changed since
      * @return how the row differs from what it was after the change; empty if it does not
      */
-    List<Conflict> revert(Change change, boolean force) throws SQLException {
+    List<Conflict> revert(Change change, Supplier<LoggedRow> logged, boolean force) throws SQLException {
         List<@Nullable Object> before = change.before();
         List<@Nullable Object> after = change.after();
-        if (after == null) {
-            return insertAgain(Objects.requireNonNull(before), force);
+        List<@Nullable Object> sought = Objects.requireNonNull(after == null ? before : after);
+        Optional<List<Conflict>> present = after == null && table.key().isEmpty() ? Optional.empty() : compare(sought);
+        List<Conflict> conflicts = new ArrayList<>();
+        if (after != null) {
+            conflicts.addAll(present.orElseGet(() -> List.of(conflict(after, "the row is gone"))));
+        } else if (present.isPresent()) {
+            conflicts.add(conflict(sought, "the row is there again"));
         }
-        List<Conflict> conflicts = compare(after);
-        if (!conflicts.isEmpty() && !force) {
+        if (before == null && present.isPresent()) {
+            conflicts.addAll(dependents(sought));
+        }
+        // Without a key, a row that is gone cannot be told from one that has changed.
+        boolean beyondReach = present.isEmpty()
+                && after != null
+                && (before == null || table.key().isEmpty());
+        if (beyondReach || (!conflicts.isEmpty() && !force)) {
             return conflicts;
         }
-        List<Integer> place = place();
-        if (before == null) {
-            update("DELETE FROM " + sqlName + " WHERE " + equal(place, " AND ") + " LIMIT 1", place, after);
-        } else {
-            List<@Nullable Object> values = new ArrayList<>();
-            written.forEach(column -> values.add(before.get(column)));
-            place.forEach(column -> values.add(after.get(column)));
-            String assignments = written.stream()
-                    .map(column -> name(table.columns().get(column).name()) + "=?")
-                    .collect(Collectors.joining(", "));
-            update(
-                    "UPDATE " + sqlName + " SET " + assignments + " WHERE " + equal(place, " AND ") + " LIMIT 1",
-                    values);
+        if (current.hasTriggers()) {
+            replay(logged.get(), present.isPresent(), before);
+            return conflicts;
+        }
+        try {
+            write(present.isPresent() ? sought : null, before);
+        } catch (SQLIntegrityConstraintViolationException e) {
+            if (force) {
+                throw refused.apply(table.name() + " " + key(sought) + ": " + e.getMessage());
+            }
+            conflicts.add(conflict(sought, e.getMessage()));
         }
         return conflicts;
     }
 
-    private List<Conflict> insertAgain(List<@Nullable Object> row, boolean force) throws SQLException {
-        String columns = written.stream()
-                .map(column -> name(table.columns().get(column).name()))
-                .collect(Collectors.joining(", "));
-        String marks = written.stream().map(column -> "?").collect(Collectors.joining(", "));
-        try {
-            update(
-                    (force ? "REPLACE" : "INSERT") + " INTO " + sqlName + " (" + columns + ") VALUES (" + marks + ")",
-                    written,
-                    row);
-            return List.of();
-        } catch (SQLIntegrityConstraintViolationException e) {
-            return List.of(new Conflict(table.name(), key(row), null, null, e.getMessage()));
-        }
+    private Conflict conflict(List<@Nullable Object> row, @Nullable String what) {
+        return new Conflict(table.name(), key(row), null, null, what);
     }
 
-    /** The columns that find a row: its key, else all that can be compared exactly. */
-    private List<Integer> place() {
-        return table.key().isEmpty() ? comparable() : table.key();
-    }
-
-    private List<Integer> comparable() {
-        List<Integer> columns = new ArrayList<>();
-        for (int column : written) {
-            int type = table.columns().get(column).type();
-            if (type != io.shareddb.protocol.packet.ColumnType.FLOAT
-                    && type != io.shareddb.protocol.packet.ColumnType.JSON) {
-                columns.add(column);
-            }
-        }
-        return columns;
-    }
-
-    private String equal(List<Integer> columns, String separator) {
-        return columns.stream()
-                .map(column -> name(table.columns().get(column).name()) + " <=> ?")
-                .collect(Collectors.joining(separator));
-    }
-
-    /** Locks the row, and says how it differs. */
-    private List<Conflict> compare(List<@Nullable Object> row) throws SQLException {
-        List<Integer> place = place();
-        List<Integer> compared = comparable();
-        String same = compared.stream()
-                .map(column -> {
-                    String name = name(table.columns().get(column).name());
-                    return name + " <=> ?, " + name;
-                })
-                .collect(Collectors.joining(", "));
+    /** Makes {@code to} of the row {@code from}; null stands for no row. */
+    private void write(@Nullable List<@Nullable Object> from, @Nullable List<@Nullable Object> to) throws SQLException {
         List<@Nullable Object> values = new ArrayList<>();
-        compared.forEach(column -> values.add(row.get(column)));
-        place.forEach(column -> values.add(row.get(column)));
+        String sql = "DELETE FROM " + sqlName;
+        if (to != null) {
+            sql = (from == null ? "INSERT INTO " : "UPDATE ") + sqlName + " SET "
+                    + written.stream().map(column -> columnName(column) + "=?").collect(Collectors.joining(", "));
+            written.forEach(column -> values.add(to.get(column)));
+        }
+        if (from != null) {
+            sql += where(from, values);
+        }
+        update(sql, values);
+    }
+
+    /** An error ends the whole reversal, since the engine may have rolled back. */
+    private void replay(LoggedRow row, boolean present, @Nullable List<@Nullable Object> expected) throws SQLException {
+        RowImage from = row.after() == null ? row.before() : row.after();
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(row.statement(present ? from : null, row.before()));
+        }
+        if (expected != null && compare(expected).filter(List::isEmpty).isEmpty()) {
+            throw refused.apply(table.name() + " " + key(expected) + " cannot take its former values");
+        }
+    }
+
+    /** Rows that the engine would silently delete or change along with {@code row}. */
+    private List<Conflict> dependents(List<@Nullable Object> row) throws SQLException {
         List<Conflict> conflicts = new ArrayList<>();
-        try (PreparedStatement statement = connection.prepareStatement(
-                "SELECT " + same + " FROM " + sqlName + " WHERE " + equal(place, " AND ") + " LIMIT 1 FOR UPDATE")) {
-            bind(statement, values);
-            try (ResultSet found = statement.executeQuery()) {
-                if (!found.next()) {
-                    return List.of(new Conflict(table.name(), key(row), null, null, "the row is gone"));
-                }
-                for (int i = 0; i < compared.size(); i++) {
-                    if (found.getInt(2 * i + 1) == 0) {
-                        conflicts.add(new Conflict(
-                                table.name(),
-                                key(row),
-                                table.columns().get(compared.get(i)).name(),
-                                text(row.get(compared.get(i))),
-                                found.getString(2 * i + 2)));
+        for (CurrentTable.Cascade cascade : current.cascades()) {
+            List<@Nullable Object> values = new ArrayList<>();
+            String sql = "SELECT 1 FROM " + name(cascade.database()) + "." + name(cascade.table()) + " WHERE ("
+                    + names(cascade.columns()) + ") = (SELECT " + names(cascade.referenced()) + " FROM " + sqlName
+                    + where(row, values) + " FOR UPDATE) LIMIT 1 FOR UPDATE";
+            try (PreparedStatement statement = connection.prepareStatement(sql)) {
+                bind(statement, values);
+                try (ResultSet found = statement.executeQuery()) {
+                    if (found.next()) {
+                        conflicts.add(conflict(
+                                row, "rows of " + cascade.database() + "." + cascade.table() + " refer to it"));
                     }
                 }
             }
@@ -203,20 +191,75 @@ final class RevertedTable {
         return conflicts;
     }
 
+    private static String names(List<String> names) {
+        return names.stream().map(RevertedTable::name).collect(Collectors.joining(", "));
+    }
+
+    private String columnName(int column) {
+        return name(table.columns().get(column).name());
+    }
+
+    /** Finds {@code row} by its key, else by all columns. Adds its parameters to {@code values}. */
+    private String where(List<@Nullable Object> row, List<@Nullable Object> values) {
+        List<String> conditions = new ArrayList<>();
+        for (int column : table.key().isEmpty() ? written : table.key()) {
+            conditions.add(table.key().isEmpty() ? identical(column, row) : columnName(column) + " = ?");
+            values.add(row.get(column));
+        }
+        return " WHERE " + String.join(" AND ", conditions) + " LIMIT 1";
+    }
+
+    /** Compares exactly, where a collation would take 'a' for 'A'. */
+    private String identical(int column, List<@Nullable Object> row) {
+        String name = columnName(column);
+        return switch (table.columns().get(column).type()) {
+            case ColumnType.JSON -> "CAST(CAST(" + name + " AS CHAR) AS JSON) <=> CAST(? AS JSON)";
+            case ColumnType.STRING, ColumnType.VARCHAR, ColumnType.BLOB ->
+                row.get(column) instanceof String
+                        ? "CAST(CONVERT(" + name + " USING utf8mb4) AS BINARY) <=> CAST(? AS BINARY)"
+                        : name + " <=> ?";
+            default -> name + " <=> ?";
+        };
+    }
+
+    /** Locks the row, and says how it differs; empty if it is not there. */
+    private Optional<List<Conflict>> compare(List<@Nullable Object> row) throws SQLException {
+        String same = written.stream()
+                .map(column -> identical(column, row) + ", LEFT(" + columnName(column) + ", " + SHOWN_LENGTH + ")")
+                .collect(Collectors.joining(", "));
+        List<@Nullable Object> values = new ArrayList<>();
+        written.forEach(column -> values.add(row.get(column)));
+        List<Conflict> conflicts = new ArrayList<>();
+        try (PreparedStatement statement = connection.prepareStatement(
+                "SELECT " + same + " FROM " + sqlName + where(row, values) + " FOR UPDATE")) {
+            bind(statement, values);
+            try (ResultSet found = statement.executeQuery()) {
+                if (!found.next()) {
+                    return Optional.empty();
+                }
+                for (int i = 0; i < written.size(); i++) {
+                    if (found.getInt(2 * i + 1) == 0) {
+                        conflicts.add(new Conflict(
+                                table.name(),
+                                key(row),
+                                table.columns().get(written.get(i)).name(),
+                                text(row.get(written.get(i))),
+                                found.getString(2 * i + 2)));
+                    }
+                }
+            }
+        }
+        return Optional.of(conflicts);
+    }
+
     private String key(List<@Nullable Object> row) {
-        return table.key().stream().map(column -> text(row.get(column))).collect(Collectors.joining(","));
+        return RowKeys.text(table, row);
     }
 
     private static @Nullable String text(@Nullable Object value) {
         return value == null
                 ? null
                 : value instanceof BigDecimal number ? number.toPlainString() : String.valueOf(value);
-    }
-
-    private void update(String sql, List<Integer> columns, List<@Nullable Object> row) throws SQLException {
-        List<@Nullable Object> values = new ArrayList<>();
-        columns.forEach(column -> values.add(row.get(column)));
-        update(sql, values);
     }
 
     private void update(String sql, List<@Nullable Object> values) throws SQLException {
@@ -237,8 +280,8 @@ final class RevertedTable {
                 statement.setBigDecimal(i + 1, new BigDecimal(number));
             } else if (value instanceof BigDecimal number) {
                 statement.setBigDecimal(i + 1, number);
-            } else if (value instanceof Float || value instanceof Double) {
-                statement.setDouble(i + 1, Double.parseDouble(value.toString()));
+            } else if (value instanceof Number number) {
+                statement.setDouble(i + 1, number.doubleValue()); // engines compare a FLOAT as the DOUBLE that it is
             } else if (value instanceof Bytes bytes) {
                 statement.setBytes(i + 1, bytes.toByteArray());
             } else {

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param tables that it changed rows of
  * @param statement what it executed as text, mostly a change of definitions; null for rows alone
  * @param complete false: the transaction is large, and the counts are of its beginning
- * @param changes its rows; null in lists
+ * @param origin who made it; null if that is not known
+ * @param changes its rows; null in lists, but for the history of a row
  */
 record TransactionView(
         String seq,
@@ -29,8 +30,10 @@ record TransactionView(
         List<TableCounts> tables,
         @Nullable String statement,
         boolean complete,
+        @Nullable OriginView origin,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<ChangeView> changes) {
-    static TransactionView of(TransactionOverview transaction, @Nullable List<ChangeView> changes) {
+    static TransactionView of(
+            TransactionOverview transaction, @Nullable OriginView origin, @Nullable List<ChangeView> changes) {
         return new TransactionView(
                 String.valueOf(transaction.seq()),
                 Instant.ofEpochMilli(transaction.timestampMillis()).toString(),
@@ -46,6 +49,7 @@ record TransactionView(
                                         .map(TransactionOverview.LoggedStatement::text)
                                         .toList()),
                 transaction.complete(),
+                origin,
                 changes);
     }
 }

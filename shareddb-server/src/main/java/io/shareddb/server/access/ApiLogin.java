@@ -22,6 +22,9 @@ public record ApiLogin(String key) {
     /** The name under which the API logs in as the cluster itself; the password is {@link #key}. */
     public static final String CLUSTER = EngineAccess.OPERATOR;
 
+    /** Asks that the session may send {@code BINLOG} statements. */
+    public static final String REPLAY_ATTRIBUTE = "shareddb_api_replay";
+
     // Proxies drop what clients say under such names.
     private static final String KEY_ATTRIBUTE = "shareddb_api_key";
     private static final String CLIENT_ATTRIBUTE = "shareddb_api_client";
@@ -67,6 +70,11 @@ public record ApiLogin(String key) {
 
     public boolean isReadOnly(Map<String, String> attributes) {
         return isOwn(attributes) && attributes.containsKey(READ_ONLY_ATTRIBUTE);
+    }
+
+    /** Whether the API asks for {@link #REPLAY_ATTRIBUTE}: this node's, or another one's through a {@code peer}. */
+    public boolean replaysRows(Map<String, String> attributes, boolean peer) {
+        return attributes.containsKey(REPLAY_ATTRIBUTE) && (peer || isOwn(attributes));
     }
 
     /** The cluster's own account, if the API asks for it. */

@@ -29,6 +29,11 @@ public record SessionLogin(Capabilities capabilities, Map<String, String> attrib
      */
     public record Holder(Accounts.Account account, LoginSecret secret, InetAddress address, boolean encrypted) {}
 
+    /** What the client calls itself; empty if it does not say. */
+    public String program() {
+        return attributes.getOrDefault("program_name", attributes.getOrDefault("_client_name", ""));
+    }
+
     /** The same, with the engine's character set and collation. */
     public SessionLogin withEnginesCollation() {
         return new SessionLogin(capabilities, attributes, 0, holder);

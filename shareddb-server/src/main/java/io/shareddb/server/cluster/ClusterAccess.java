@@ -3,6 +3,7 @@ package io.shareddb.server.cluster;
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.replication.archive.LogArchive;
 import io.shareddb.replication.restore.RestoreFence;
+import io.shareddb.server.history.NodeHistory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -34,6 +35,11 @@ public interface ClusterAccess {
 
     /** What is committed, and how far this node is. */
     CommittedHistory history();
+
+    /** Origins and outcomes of commits; empty before the node is a member. */
+    default Optional<NodeHistory> nodeHistory() {
+        return Optional.empty();
+    }
 
     /** The transactions themselves, for threads that may block; empty until the cluster has had a leader. */
     default Optional<LogArchive> archive() {

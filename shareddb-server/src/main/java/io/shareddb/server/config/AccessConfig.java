@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param tls with clients
  * @param secretsByAddress clients in {@code whitelist} read secrets without a login
  * @param metricsLogin {@code /metrics} needs a login
+ * @param historyStatements the history keeps the text of statements
  */
 public record AccessConfig(
         String user,
@@ -35,7 +36,8 @@ public record AccessConfig(
         Duration leaderWait,
         TlsConfig tls,
         boolean secretsByAddress,
-        boolean metricsLogin) {
+        boolean metricsLogin,
+        boolean historyStatements) {
     public AccessConfig {
         whitelist = List.copyOf(whitelist);
     }
@@ -54,6 +56,7 @@ public record AccessConfig(
                 leaderWait,
                 tls,
                 secretsByAddress,
-                metricsLogin);
+                metricsLogin,
+                historyStatements);
     }
 }

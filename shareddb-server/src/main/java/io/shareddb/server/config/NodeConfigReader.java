@@ -179,7 +179,8 @@ final class NodeConfigReader {
                 reader.duration(Setting.LEADER_WAIT, Duration.ZERO, Duration.ofMinutes(10)),
                 tls(reader),
                 reader.flag(Setting.SECRETS_BY_ADDRESS),
-                reader.flag(Setting.METRICS_LOGIN));
+                reader.flag(Setting.METRICS_LOGIN),
+                reader.flag(Setting.HISTORY_STATEMENTS));
     }
 
     private static TlsConfig tls(SettingReader reader) {

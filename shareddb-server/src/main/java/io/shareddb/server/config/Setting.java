@@ -97,6 +97,7 @@ public enum Setting {
     SECRETS_BY_ADDRESS(
             "false", "whether clients in WHITELIST read secrets without a login; default: only those with a token"),
     METRICS_LOGIN("false", "whether /metrics needs a login or a token; default: it answers everybody"),
+    HISTORY_STATEMENTS("false", "whether the history keeps the text of the statements that changed rows"),
     READ_CONSISTENCY(
             "node",
             "what reads on followers must see: eventual (what is there), session (own writes), node (all that the node has acknowledged) or strong (everything)"),

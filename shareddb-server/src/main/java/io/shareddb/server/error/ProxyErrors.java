@@ -206,6 +206,23 @@ public final class ProxyErrors {
                         + " committing; look before you repeat it");
     }
 
+    public static ErrPacket noToken(String reason) {
+        return new ErrPacket(1105, "25000", "@@shareddb_transaction has no value: " + reason);
+    }
+
+    public static ErrPacket commitsWithoutToken() {
+        return refused(new StatementPolicy.Refusal(
+                "a statement that may commit",
+                "this transaction has a token, so only COMMIT or ROLLBACK may end it; ask for the token later"));
+    }
+
+    public static ErrPacket malformedToken() {
+        return new ErrPacket(
+                1210,
+                "HY000",
+                "Incorrect arguments to SHOW SHAREDDB OUTCOME (expected: a value of @@shareddb_transaction)");
+    }
+
     public static ErrPacket wrongValue(String variable, String value, String expected) {
         return new ErrPacket(
                 1231,

@@ -8,7 +8,7 @@ import java.nio.file.Path;
  * <pre>
  * data/          the engine's data
  * log/           the replicated log's segments
- * archive/       the committed history's indexes
+ * archive/       the committed history's indexes, and who made its transactions
  * files/         the only place where SQL may read and write files (secure_file_priv)
  * dumps/         backups, unless BACKUP_DIR names another place
  * scratch/       temporary engines of restores and branches

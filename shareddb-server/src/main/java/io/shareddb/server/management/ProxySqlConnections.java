@@ -16,11 +16,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.xnio.Options;
 
 /**
  * Sessions at this node's own MySQL endpoint, so that rights, routing, consistency and the rules for statements are those
@@ -84,6 +88,17 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
 
     /** The same at another server of this machine, which cannot tell the origin of results. */
     public SqlSession open(InetSocketAddress server, Caller caller, Options options) throws SQLException {
+        return open(server, caller, options, login.attributes(caller.address(), !options.write()));
+    }
+
+    @Override
+    public SqlSession openForReplay(Caller caller, Options options) throws SQLException {
+        Map<String, String> attributes = new HashMap<>(login.attributes(caller.address(), !options.write()));
+        attributes.put(ApiLogin.REPLAY_ATTRIBUTE, "1");
+        return open(endpoint, caller, options, attributes);
+    }
+
+    private SqlSession open(InetSocketAddress server, Caller caller, Options options, Map<String, String> attributes) throws SQLException {
         try {
             if (!free.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
                 throw new ProblemException(Problem.busy(
@@ -94,20 +109,20 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
             throw new ProblemException(Problem.unavailable("this node stops"));
         }
         try {
-            Connection connection = connect(server, caller, options.database(), !options.write());
+            Connection connection = connect(server, caller, options.database(), attributes);
             LargeRowGuard guard = LargeRowGuard.install(connection, largeRows);
-            return new ProxySqlSession(
-                    connection, naming, options, watch, () -> connect(server, caller, "", false), () -> {
-                        guard.release();
-                        free.release();
-                    });
+            Callable<Connection> another = () -> connect(server, caller, "", login.attributes(caller.address(), false));
+            return new ProxySqlSession(connection, naming, options, watch, another, () -> {
+                guard.release();
+                free.release();
+            });
         } catch (SQLException | RuntimeException e) {
             free.release();
             throw e;
         }
     }
 
-    private Connection connect(InetSocketAddress server, Caller caller, String database, boolean readOnly)
+    private Connection connect(InetSocketAddress server, Caller caller, String database, Map<String, String> attributes)
             throws SQLException {
         String url = "jdbc:mysql://" + NetUtil.toSocketAddressString(server) + "/";
         Properties properties = new Properties();
@@ -117,7 +132,7 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         properties.setProperty("dbname", database);
         properties.setProperty(
                 "connectionAttributes",
-                login.attributes(caller.address(), readOnly).entrySet().stream()
+                attributes.entrySet().stream()
                         .map(attribute -> attribute.getKey() + ":" + attribute.getValue())
                         .collect(Collectors.joining(",")));
         // Within this process: no TLS, which costs a CPU-bound handshake.

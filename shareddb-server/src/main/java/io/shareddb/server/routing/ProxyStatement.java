@@ -56,6 +56,9 @@ public sealed interface ProxyStatement {
      */
     record Assign(String variable, String value) implements ProxyStatement {}
 
+    /** {@code SHOW SHAREDDB OUTCOME 'token'}. */
+    record ShowOutcome(String token) implements ProxyStatement {}
+
     /** What all names begin with. */
     String PREFIX = "shareddb";
 
@@ -102,6 +105,11 @@ public sealed interface ProxyStatement {
                 && tokens.get(2).isWord("VARIABLES")) {
             String seq = tokens.get(3).text();
             return seq.matches("\\d{1,18}") ? Optional.of(new AdoptVariables(Long.parseLong(seq))) : Optional.empty();
+        }
+        if (tokens.size() == 4
+                && tokens.get(1).isWord("SHAREDDB")
+                && tokens.get(2).isWord("OUTCOME")) {
+            return Optional.of(new ShowOutcome(tokens.get(3).text()));
         }
         if (tokens.size() != 3 || !tokens.get(1).isWord("SHAREDDB")) {
             return Optional.empty();

@@ -35,6 +35,10 @@ final class CommandForwarder {
             session.fail(ProxyErrors.typesMissing());
             return;
         }
+        if (session.tokens().intercept(request, backend)) {
+            return;
+        }
+        session.origin().sending();
         session.state().lastLink(link);
         (link == ConnectionRole.READER ? context.metrics().localStatements : context.metrics().leaderStatements)
                 .increment();

@@ -280,9 +280,14 @@ final class CommandHandler implements CommandStream.Sink {
                 .passOver(sql, backslashEscapes(), session.state().journal().database()));
     }
 
-    /** What is about the proxy itself; {@code packet} is released if it was. */
+    /** What is about the proxy itself; {@code packet} is owned by this method if it was. */
     private boolean executeHere(String sql, String text, ByteBuf packet) {
         Optional<ProxyStatement> own = ProxyStatement.parse(sql);
+        if (own.isPresent() && SessionTokens.answers(own.get())) {
+            session.start(new Request(CommandCode.QUERY, AT_LEADER, "", Form.RESULTS, packet, false)
+                    .forLeadersProxy(own.get()));
+            return true;
+        }
         if (own.isEmpty() || !statements.execute(own.get(), text)) {
             return false;
         }
@@ -299,6 +304,9 @@ final class CommandHandler implements CommandStream.Sink {
     }
 
     private Optional<ErrPacket> refuse(String sql) {
+        if (session.replaysRows() && sql.startsWith("BINLOG '")) {
+            return Optional.empty();
+        }
         Optional<LocalEngine> engine = session.context().engine().last();
         if (engine.isEmpty()) {
             return Optional.empty(); // whoever executes it looks again

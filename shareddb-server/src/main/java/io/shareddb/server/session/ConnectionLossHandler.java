@@ -71,6 +71,7 @@ final class ConnectionLossHandler {
         if (backend.route().link() == ConnectionRole.WRITER && links.has(backend)) {
             engineLost |= session.isPeer();
             session.state().writerLost();
+            session.tokens().release();
         }
         links.forget(backend);
     }

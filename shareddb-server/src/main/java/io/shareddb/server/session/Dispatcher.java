@@ -106,7 +106,8 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
             dispatch();
         } else {
             stepping = true;
-            if (!preparation.begin(backend, request, session.state())) {
+            if (!preparation.begin(backend, request, session.state())
+                    && !session.tokens().prepare(request, backend, this::stepped)) {
                 stepping = false;
                 wait.stop();
                 failures = 0;

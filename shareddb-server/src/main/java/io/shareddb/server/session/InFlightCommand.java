@@ -44,6 +44,7 @@ final class InFlightCommand implements ResponseStream.Sink {
     private boolean commits;
     private boolean records; // the OK at hand waits until the cluster has what was set
     private boolean failed;
+    private boolean hasResult;
     private @Nullable Gtid held;
     private boolean resolving;
     private final long beganNanos = System.nanoTime();
@@ -145,6 +146,10 @@ final class InFlightCommand implements ResponseStream.Sink {
         rowsChanged += ok.affectedRows();
         fullScan |= ok.status().has(StatusFlag.NO_INDEX_USED) || ok.status().has(StatusFlag.NO_GOOD_INDEX_USED);
         noteInsertId(ok);
+        if (!hasResult && backend.route().local()) {
+            session.origin().executed(request);
+        }
+        hasResult = true;
         @Nullable String committed = null;
         long seq = 0;
         for (SessionChange change : ok.changes()) {
@@ -304,6 +309,7 @@ final class InFlightCommand implements ResponseStream.Sink {
         if (context.gate().isCommitted(gtid)) {
             context.metrics().passedOks.increment();
             context.metrics().gateWaited(0);
+            session.origin().committed(gtid);
             return true;
         }
         long since = System.nanoTime();
@@ -312,11 +318,14 @@ final class InFlightCommand implements ResponseStream.Sink {
         backend.channel().config().setAutoRead(false);
         context.gate().whenCommitted(gtid).whenComplete((committed, failure) -> backend.channel()
                 .eventLoop()
-                .execute(() -> judged(since, failure == null && committed)));
+                .execute(() -> judged(gtid, since, failure == null && committed)));
         return false;
     }
 
-    private void judged(long since, boolean committed) {
+    private void judged(Gtid gtid, long since, boolean committed) {
+        if (committed) {
+            session.origin().committed(gtid);
+        }
         heldNanos = System.nanoTime() - since;
         session.context().metrics().gateWaited(heldNanos);
         if (session.inFlight() != this || resolving) {
@@ -379,6 +388,7 @@ final class InFlightCommand implements ResponseStream.Sink {
     @Override
     public boolean error(ErrPacket error, boolean untouched) {
         failed = true;
+        session.tokens().failed(error);
         session.state().diagnosed(true);
         if (backend.route().link() == ConnectionRole.READER && untouched && isForLeader(error) && !request.large()) {
             backend.answered();

@@ -23,6 +23,7 @@ import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 import io.shareddb.replication.engine.StatementPolicy;
 import io.shareddb.server.access.Accounts;
+import io.shareddb.server.access.ApiLogin;
 import io.shareddb.server.access.ClientCapabilities;
 import io.shareddb.server.access.PeerCredentials;
 import io.shareddb.server.access.SessionLogin;
@@ -38,6 +39,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +74,8 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     private final CommandForwarder forwarder;
     private final IdleTimeout idleness = new IdleTimeout(this);
     private final StatementRecorder recorder = new StatementRecorder(this);
+    private final SessionTokens tokens = new SessionTokens(this);
+    private final SessionOrigin origin = new SessionOrigin(this);
 
     private Capabilities capabilities = Capabilities.NONE;
     private Map<String, String> attributes = Map.of();
@@ -170,6 +174,19 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         return forwarder;
     }
 
+    SessionTokens tokens() {
+        return tokens;
+    }
+
+    SessionOrigin origin() {
+        return origin;
+    }
+
+    /** The management API undoes a transaction in it, with {@code BINLOG} statements. */
+    boolean replaysRows() {
+        return attributes.containsKey(ApiLogin.REPLAY_ATTRIBUTE);
+    }
+
     StatementRecorder recorder() {
         return recorder;
     }
@@ -257,6 +274,10 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         capabilities = attempt.capabilities();
         nonce = attempt.nonce();
         attributes = PeerCredentials.clients(attempt.login().attributes());
+        if (context.api().replaysRows(attempt.login().attributes(), isPeer)) {
+            attributes = new HashMap<>(attributes);
+            attributes.put(ApiLogin.REPLAY_ATTRIBUTE, "1"); // goes on to the leader
+        }
         readOnly = context.api().isReadOnly(attempt.login().attributes());
         if (isPeer) {
             context.sessions().peerAdmitted(this);
@@ -325,6 +346,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     private void startOver(String database) {
         endLinks(leavesNothing());
         dispatcher().startOver();
+        origin.reset();
         state.discard();
         state = new SessionState();
         SessionLogin known = login;
@@ -366,7 +388,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        closed();
+        channelClosed();
     }
 
     @Override
@@ -381,7 +403,11 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
 
     /** The client's channel is closed, at whatever point. */
     public void channelClosed() {
-        closed();
+        if (tokens.isCommitting()) {
+            endAfterCommand();
+        } else {
+            closed();
+        }
     }
 
     /** The proxy ends. */
@@ -424,6 +450,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     }
 
     private void endLinks(boolean reusable) {
+        tokens.release();
         if (reusable) {
             links.giveAllTo(context.pool());
         } else {
@@ -517,6 +544,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
             return;
         }
         inFlight = null;
+        tokens.answered(done);
         if (commands.passing()) {
             close(); // the engine refused a long command before all of it was sent; there is no way back into step
             return;
@@ -680,7 +708,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     public void readComplete(Backend backend) {
         writer.flush();
         InFlightCommand open = inFlight;
-        if (open != null && open.backend() == backend && !channel.isWritable()) {
+        if (open != null && open.backend() == backend && !channel.isWritable() && channel.isActive()) {
             backend.channel().config().setAutoRead(false);
         }
     }
@@ -794,7 +822,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
                 peer,
                 known.holder().account().user(),
                 client(known),
-                attributes.getOrDefault("program_name", attributes.getOrDefault("_client_name", "")),
+                known.program(),
                 database.isEmpty() ? null : database,
                 phase(request, executing),
                 Duration.ofNanos(now - since).toMillis(),

@@ -6,6 +6,7 @@ import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Packets;
 import io.shareddb.server.backend.Backend;
+import io.shareddb.server.routing.ProxyStatement;
 import io.shareddb.server.routing.ReadHint;
 import io.shareddb.server.routing.Statement;
 import io.shareddb.server.statistics.StatementCounter;
@@ -42,6 +43,7 @@ final class Request {
     private @Nullable Backend only;
     private @Nullable Backend longDataSentTo;
     private boolean rewritten;
+    private @Nullable ProxyStatement forLeadersProxy;
 
     /**
      * @param sql what to repeat on another connection once it succeeded; empty for nothing
@@ -205,6 +207,17 @@ final class Request {
 
     Request usingInsertId(boolean value) {
         usesInsertId = value;
+        return this;
+    }
+
+    /** What the leader's proxy answers instead of its engine; null for all else. */
+    @Nullable
+    ProxyStatement forLeadersProxy() {
+        return forLeadersProxy;
+    }
+
+    Request forLeadersProxy(ProxyStatement question) {
+        forLeadersProxy = question;
         return this;
     }
 

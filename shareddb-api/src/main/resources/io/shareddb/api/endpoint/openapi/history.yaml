@@ -8,6 +8,8 @@ paths:
         - {$ref: "#/components/parameters/HistoryTo"}
         - {$ref: "#/components/parameters/HistoryRange"}
         - {$ref: "#/components/parameters/HistoryTable"}
+        - {name: key, in: query, description: "Primary key of a row of the table: values joined by commas, bytes in Base64. Items then hold that row's changes.", schema: {type: string}}
+        - {name: account, in: query, description: The name that the client logged in with., schema: {type: string}}
         - {name: kind, in: query, description: What they did., schema: {enum: [insert, update, delete, schema]}}
         - {name: text, in: query, description: "A sequence number, or part of a GTID, of a table's name or of a statement.", schema: {type: string}}
         - {name: before, in: query, description: "\"before\" of the page before.", schema: {$ref: "#/components/schemas/Seq"}}
@@ -62,15 +64,16 @@ components:
   schemas:
     TransactionPage:
       type: object
-      required: [items, before, complete, oldest]
+      required: [items, before, complete, oldest, missing]
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/Transaction"}}
         before: {type: [string, "null"], description: Where the next page begins; null at the end.}
         complete: {type: boolean, description: "False if the time was up before enough were found: go on with \"before\"."}
         oldest: {$ref: "#/components/schemas/Seq"}
+        missing: {type: array, items: {type: string}, description: Nodes that did not tell who made their transactions.}
     Transaction:
       type: object
-      required: [seq, at, gtid, bytes, rows, tables, statement, complete]
+      required: [seq, at, gtid, bytes, rows, tables, statement, complete, origin]
       properties:
         seq: {$ref: "#/components/schemas/Seq"}
         at: {type: string, format: date-time}
@@ -85,6 +88,7 @@ components:
             properties: {name: {type: string}, inserted: {type: integer}, updated: {type: integer}, deleted: {type: integer}}
         statement: {type: [string, "null"]}
         complete: {type: boolean, description: "False: the transaction is large, and the counts are of its beginning."}
+        origin: {anyOf: [{$ref: "#/components/schemas/TransactionOrigin"}, {type: "null"}]}
         changes: {type: array, items: {$ref: "#/components/schemas/RowChange"}}
     RowChange:
       type: object
@@ -110,13 +114,14 @@ components:
             properties: {transactions: {type: integer}, inserted: {type: integer}, updated: {type: integer}, deleted: {type: integer}}
     Reversal:
       type: object
-      required: [seq, allowed, checks, rows, tables, conflicts]
+      required: [seq, allowed, checks, rows, tables, conflicts, notes]
       properties:
         seq: {type: [string, "null"], description: The history has it up to there; null for a dry run.}
         allowed: {type: boolean}
         checks: {type: array, items: {type: object, required: [level, text], properties: {level: {enum: [ok, warn, error]}, text: {type: string}}}}
         rows: {type: integer}
         tables: {type: array}
+        notes: {type: array, items: {type: string}, description: What may not be restored.}
         conflicts:
           type: array
           items:

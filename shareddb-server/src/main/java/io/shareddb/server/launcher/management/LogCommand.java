@@ -11,6 +11,7 @@ import io.shareddb.server.launcher.terminal.ExitCodes;
 import io.shareddb.server.launcher.terminal.Figures;
 import io.shareddb.server.launcher.terminal.Output;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,6 +26,7 @@ final class LogCommand extends ClusterCommand {
     private static final List<Column> TRANSACTIONS = List.of(
             Column.of("SEQ", "/seq"),
             Column.of("AT", "/at").as(Figures::time),
+            Column.of("BY", "/by"),
             Column.of("ROWS", "/rows"),
             Column.of("CHANGES", "/summary"));
     private static final List<Column> ROWS = List.of(
@@ -34,6 +36,9 @@ final class LogCommand extends ClusterCommand {
             Column.of("COLUMN", "/column"),
             Column.of("BEFORE", "/before"),
             Column.of("AFTER", "/after"));
+
+    private static final List<Column> ROW_HISTORY =
+            Stream.concat(TRANSACTIONS.stream().limit(3), ROWS.stream().skip(1)).toList();
 
     @Parameters(arity = "0..1", paramLabel = "SEQ", description = "Sequence number of one transaction.")
     private String seq = "";
@@ -46,6 +51,15 @@ final class LogCommand extends ClusterCommand {
 
     @Option(names = "--table", paramLabel = "DATABASE.TABLE", description = "Only what changed this table.")
     private String table = "";
+
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "The history of the row of --table with this primary key.")
+    private String key = "";
+
+    @Option(names = "--account", paramLabel = "NAME", description = "Only what this account committed.")
+    private String account = "";
 
     @Option(names = "--kind", paramLabel = "KIND", description = "One of insert, update, delete, schema.")
     private String kind = "";
@@ -63,23 +77,47 @@ final class LogCommand extends ClusterCommand {
             output.list(transaction, values(transaction.path("changes")), ROWS);
             return ExitCodes.OK;
         }
+
+        JsonNode page = cluster.call(search(before));
+        while (!page.path("complete").asBoolean(true) && page.path("items").isEmpty()) {
+            page = cluster.call(search(page.path("before").asText()));
+        }
+        ArrayNode shown = JsonNodeFactory.instance.arrayNode();
+        for (JsonNode item : page.path("items")) {
+            if (key.isEmpty()) {
+                shown.add(heading(item).put("rows", item.path("rows").asLong()).put("summary", summary(item)));
+            } else {
+                values(item.path("changes"))
+                        .forEach(value -> shown.add(heading(item).<ObjectNode>setAll((ObjectNode) value)));
+            }
+        }
+        output.list(page, shown, key.isEmpty() ? TRANSACTIONS : ROW_HISTORY);
+        return ExitCodes.OK;
+    }
+
+    private ApiRequest search(String olderThan) {
         boolean time = since.contains("T");
-        JsonNode page = cluster.call(ApiRequest.get("/v1/transactions")
+        return ApiRequest.get("/v1/transactions")
                 .with("range", time || since.isEmpty() ? null : since)
                 .with("from", time ? since : null)
                 .with("to", given(until))
                 .with("table", given(table))
+                .with("key", given(key))
+                .with("account", given(account))
                 .with("kind", given(kind))
                 .with("text", given(text))
-                .with("before", given(before)));
-        ArrayNode shown = JsonNodeFactory.instance.arrayNode();
-        page.path("items").forEach(item -> shown.addObject()
-                .put("seq", item.path("seq").asText())
-                .put("at", item.path("at").asText())
-                .put("rows", item.path("rows").asLong())
-                .put("summary", summary(item)));
-        output.list(page, shown, TRANSACTIONS);
-        return ExitCodes.OK;
+                .with("before", given(olderThan));
+    }
+
+    private static ObjectNode heading(JsonNode transaction) {
+        JsonNode origin = transaction.path("origin");
+        String by =
+                origin.path("account").asText() + "@" + origin.path("address").asText();
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("seq", transaction.path("seq").asText())
+                .put("at", transaction.path("at").asText())
+                .put("by", origin.isObject() ? by : "");
     }
 
     private static @Nullable String given(String option) {

@@ -9,9 +9,10 @@ import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb revert}. */
+/** {@code shareddb undo}. */
 @Command(
-        name = "revert",
+        name = "undo",
+        aliases = "revert",
         description = {
             "Takes one transaction back: a new transaction gives its rows their former values.",
             "What happened since stays. shareddb log shows transactions."

@@ -1,0 +1,71 @@
+package io.shareddb.api.history;
+
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What matters of a table's present definition when its rows are reverted.
+ *
+ * @param columns names in order
+ * @param generated names of the columns that the engine computes
+ * @param cascades foreign keys that change other rows along with this table's
+ */
+record CurrentTable(List<String> columns, List<String> generated, boolean hasTriggers, List<Cascade> cascades) {
+    private static final String COLUMNS =
+            "SELECT column_name FROM information_schema.columns WHERE table_schema=? AND table_name=?";
+    private static final String TRIGGERS =
+            "SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema=? AND event_object_table=?";
+    private static final String CASCADES =
+            "SELECT constraint_schema, table_name, constraint_name FROM information_schema.referential_constraints"
+                    + " WHERE unique_constraint_schema=? AND referenced_table_name=?"
+                    + " AND (delete_rule IN ('CASCADE', 'SET NULL') OR update_rule = 'SET NULL')";
+    private static final String KEY_COLUMNS =
+            "SELECT column_name, referenced_column_name FROM information_schema.key_column_usage"
+                    + " WHERE table_schema=? AND table_name=? AND constraint_name=? AND referenced_column_name IS NOT NULL";
+
+    /** A foreign key whose {@code columns} refer to the {@code referenced} ones of this table. */
+    record Cascade(String database, String table, List<String> columns, List<String> referenced) {}
+
+    /** The account of {@code catalog} must see everything: engines hide triggers from others. */
+    static CurrentTable read(Connection catalog, TableMapEvent then) throws SQLException {
+        String[] name = {then.database(), then.table()};
+        List<Cascade> cascades = new ArrayList<>();
+        for (List<String> key : rows(catalog, CASCADES, name)) {
+            List<List<String>> pairs = rows(catalog, KEY_COLUMNS, key.get(0), key.get(1), key.get(2));
+            cascades.add(new Cascade(key.get(0), key.get(1), column(pairs, 0), column(pairs, 1)));
+        }
+        return new CurrentTable(
+                column(rows(catalog, COLUMNS + " ORDER BY ordinal_position", name), 0),
+                column(rows(catalog, COLUMNS + " AND generation_expression<>''", name), 0),
+                !rows(catalog, TRIGGERS, name).isEmpty(),
+                cascades);
+    }
+
+    private static List<String> column(List<List<String>> rows, int index) {
+        return rows.stream().map(row -> row.get(index)).toList();
+    }
+
+    private static List<List<String>> rows(Connection catalog, String sql, String... values) throws SQLException {
+        try (PreparedStatement statement = catalog.prepareStatement(sql)) {
+            for (int i = 0; i < values.length; i++) {
+                statement.setString(i + 1, values[i]);
+            }
+            List<List<String>> rows = new ArrayList<>();
+            try (ResultSet found = statement.executeQuery()) {
+                while (found.next()) {
+                    List<String> row = new ArrayList<>();
+                    for (int i = 1; i <= found.getMetaData().getColumnCount(); i++) {
+                        row.add(found.getString(i));
+                    }
+                    rows.add(row);
+                }
+            }
+            return rows;
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.shareddb.api.history;
+
+import io.shareddb.api.endpoint.Endpoint;
+import io.shareddb.api.endpoint.EndpointGroup;
+import io.shareddb.api.endpoint.Place;
+import io.shareddb.api.endpoint.Request;
+import io.shareddb.api.endpoint.Response;
+import io.shareddb.api.endpoint.Scope;
+import io.shareddb.api.http.Operations;
+import io.shareddb.api.http.Problem;
+import io.shareddb.api.http.ProblemException;
+import io.shareddb.replication.outcome.CommitOutcome;
+import io.shareddb.replication.outcome.CommitOutcomes;
+import io.shareddb.replication.outcome.TransactionToken;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Whether a commit happened. Thread-safe. */
+public final class OutcomeEndpoints implements EndpointGroup {
+    private final Supplier<Optional<CommitOutcomes>> outcomes;
+
+    /** The answer to {@code GET /v1/outcomes/TOKEN}. */
+    record OutcomeView(String outcome, @Nullable String seq, String reason) {}
+
+    /** There are no {@code outcomes} before the node is a member. */
+    public OutcomeEndpoints(Supplier<Optional<CommitOutcomes>> outcomes) {
+        this.outcomes = outcomes;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(Endpoint.of("GET", "/v1/outcomes/{token}", Scope.READ, this::outcome)
+                .at(Place.LEADER));
+    }
+
+    @Override
+    public String document() {
+        return "outcomes";
+    }
+
+    private Response outcome(Request request) {
+        TransactionToken token = TransactionToken.parse(request.path("token"))
+                .orElseThrow(() -> new ProblemException(
+                        Problem.badRequest("token (expected: a value of @@shareddb_transaction)")));
+        CommitOutcome outcome = Operations.await(
+                outcomes.get().orElseThrow(HistoryEndpoints::noMember).resolve(token));
+        return Response.json(new OutcomeView(
+                outcome.state().label(), outcome.seq() == 0 ? null : String.valueOf(outcome.seq()), outcome.reason()));
+    }
+}
