@@ -194,6 +194,23 @@ class WebUiIT {
     }
 
     @Test
+    void theHistoryOfARowIsReachedFromItsTable() throws Exception {
+        execute(
+                "CREATE TABLE shop.visits (id INT PRIMARY KEY, place TEXT)",
+                "INSERT INTO shop.visits VALUES (1, 'Ghent'), (2, 'Porto')",
+                "UPDATE shop.visits SET place = 'Turin' WHERE id = 1");
+        browser.open(address(cluster.leader(), "data/shop/visits"));
+        cell("Turin").click();
+        button("History of selected row").click();
+        browser.page().locator(".row-history del").getByText("Ghent").waitFor();
+        assertThat(browser.page().textContent(".transaction-list"))
+                .contains("Turin", "root@127.0.0.1")
+                .doesNotContain("Porto");
+        assertThat(browser.barriers()).isEmpty();
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
     void valuesAreExactAndNullEmptyAndBytesDiffer() {
         browser.open(address(0, "data/shop/customers"));
         for (String value :

@@ -54,7 +54,7 @@ export const transaction = (seq) => get(`/v1/transactions/${encodeURIComponent(s
 export const revertTransaction = (seq, onConflict) =>
   endpoint('POST', `${transaction(seq).path}/revert`, {
     body: { onConflict },
-    cli: `revert ${shellQuote(seq)} --on-conflict ${onConflict}`,
+    cli: `undo ${shellQuote(seq)} --on-conflict ${onConflict}`,
   });
 
 // Data and queries

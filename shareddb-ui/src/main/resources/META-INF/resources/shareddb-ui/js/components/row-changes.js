@@ -7,6 +7,12 @@ import { Button, Status, Table, Value } from './common.js';
 const KINDS = { insert: ['+', 'inserted'], update: ['~', 'updated'], delete: ['−', 'deleted'] };
 const differs = (a, b) => JSON.stringify(a) !== JSON.stringify(b);
 
+/** A range that holds all of the log. */
+export const ALL_TIME = '3650d';
+
+/** The link to all changes of one row. */
+export const rowHistory = (table, key) => href('time-machine', { table, key, range: ALL_TIME });
+
 /** "+1 ~2 −3". */
 export function RowCounts({ inserted, updated, deleted }) {
   return html`<span class="row-counts">
@@ -19,7 +25,7 @@ export function RowCounts({ inserted, updated, deleted }) {
 }
 
 /** Per table: the key and the columns that changed, or all columns. `total`: rows in the transaction, of which some are shown. */
-export function RowChanges({ changes, total }) {
+export function RowChanges({ changes, total, untitled }) {
   const [allColumns, setAllColumns] = useState(false);
   // the columns of a table may change within a transaction's list, but never within one table's rows
   const tables = [...new Set(changes.map(({ table }) => table))];
@@ -31,7 +37,9 @@ export function RowChanges({ changes, total }) {
         .filter(({ index }) => allColumns || index === 0
           || rows.some(({ kind, before, after }) => kind !== 'update' || differs(before[index], after[index])));
       return html`
-        <h3 class="table-name"><a href=${href(['data', ...name.split('.')])}>${visible(name)}</a></h3>
+        ${!untitled && html`<h3 class="table-name">
+          <a href=${href(['data', ...name.split('.')])}>${visible(name)}</a>
+        </h3>`}
         <${Table} label=${`Changes in ${name}`}
             columns=${[[html`<span class="sr-only">Change</span>`, 'sign'],
               ...shown.map(({ column }) => [visible(column), 'mono'])]}>

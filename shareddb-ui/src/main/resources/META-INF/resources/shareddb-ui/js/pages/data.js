@@ -1,12 +1,13 @@
 // Browse and edit tables. Edits to one row are collected, shown as a change, and saved as one transaction.
 import { html, useEffect, useLayoutEffect, useMemo, useState } from '../preact.js';
-import { send, useApi } from '../api.js';
+import { may, send, useApi } from '../api.js';
 import {
   Button, Empty, ErrorMessage, Facts, Input, Loaded, Page, Seq, ShellCommand, Table, Tabs, Value,
 } from '../components/common.js';
 import { DataGrid } from '../components/data-grid.js';
 import { confirmAction, notify, notifyFailure } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
+import { rowHistory } from '../components/row-changes.js';
 import * as endpoints from '../endpoints.js';
 import { base64Of, bytes, compact, number, shortened, visible } from '../format.js';
 import { href, setQuery } from '../router.js';
@@ -184,6 +185,10 @@ function Rows({ db, name, structure, query, onRequest }) {
             onInput=${(event) => set({ [column.name]: event.target.value || undefined })} />`)}
       </div>`,
     });
+  const showHistory = () => {
+    const key = Object.values(keyOf(selected)).map((value) => value.base64 ?? value).join(',');
+    location.hash = rowHistory(`${db}.${name}`, key);
+  };
   const deleteRow = () =>
     confirmAction({
       title: `Delete row ${titleOf(selected)}`,
@@ -204,6 +209,8 @@ function Rows({ db, name, structure, query, onRequest }) {
       <div class="tools">
         <${Button} kind="plain" icon="reload" label="Reload rows" onClick=${api.reload} />
         <${Button} icon="plus" onClick=${insertRow}>Insert row</${Button}>
+        ${may('operate') && structure.key.length > 0 && html`<${Button} icon="history" label="History of selected row"
+            disabledReason=${!selected && 'Select a row first'} onClick=${showHistory} />`}
         <${Button} icon="trash" label="Delete selected row"
             disabledReason=${readOnly ?? (!selected && 'Select a row first')} onClick=${deleteRow} />
       </div>

@@ -6,7 +6,7 @@ import {
 } from '../components/common.js';
 import { confirmAction, notify } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
-import { ConflictTable, RowChanges, RowCounts } from '../components/row-changes.js';
+import { ALL_TIME, ConflictTable, RowChanges, RowCounts } from '../components/row-changes.js';
 import { Timeline } from '../components/timeline.js';
 import * as endpoints from '../endpoints.js';
 import { bytes, clock, dateTime, plural, shortened, visible } from '../format.js';
@@ -18,6 +18,7 @@ const RANGES = [
   ['6h', '6 h'],
   ['24h', '24 h'],
   ['7d', '7 days'],
+  [ALL_TIME, 'All'],
 ];
 const KINDS = [
   ['', 'All changes'],
@@ -26,6 +27,8 @@ const KINDS = [
   ['delete', 'Deletes'],
   ['schema', 'Schema changes'],
 ];
+
+const madeBy = ({ account, address }) => `${account}@${address}`;
 
 async function revert(seq, reload) {
   const preview = await send(endpoints.dryRun(endpoints.revertTransaction(seq, 'keep')));
@@ -44,6 +47,7 @@ async function revert(seq, reload) {
           <th scope="row">${table.name}</th><td><${RowCounts} ...${table} /></td>
         </tr>`)}
       </${Table}>
+      ${preview.notes.map((note) => html`<p key=${note}><${Status} level="warn">${note}</${Status}></p>`)}
       ${preview.conflicts.length > 0 && html`
         <${ConflictTable} conflicts=${preview.conflicts} />
         <${Segmented} label="Rows changed since" value=${values.onConflict}
@@ -66,7 +70,7 @@ function Filters({ query }) {
     <${Segmented} label="Range" value=${query.range ?? '1h'} options=${RANGES}
         onChange=${(range) => setQuery({ range, from: '', to: '', before: '' })} />
     <select aria-label="Table" value=${query.table ?? ''}
-        onChange=${(event) => setQuery({ table: event.target.value, before: '' })}>
+        onChange=${(event) => setQuery({ table: event.target.value, key: '', before: '' })}>
       <option value="">All tables</option>
       ${databases.data?.items.map((db) => html`<optgroup key=${db.name} label=${db.name}>
         ${db.tables.map(({ name }) => html`<option key=${name} value=${`${db.name}.${name}`}>${db.name}.${name}</option>`)}
@@ -78,13 +82,17 @@ function Filters({ query }) {
     </select>
     <input type="search" aria-label="Number, table or statement" placeholder="Number, table or statement"
         value=${query.text ?? ''} onChange=${(event) => setQuery({ text: event.target.value, before: '' })} />
+    ${query.table && html`<input type="search" aria-label="Primary key" placeholder="Primary key"
+        value=${query.key ?? ''} onChange=${(event) => setQuery({ key: event.target.value, before: '' })} />`}
+    <input type="search" aria-label="Account" placeholder="Account"
+        value=${query.account ?? ''} onChange=${(event) => setQuery({ account: event.target.value, before: '' })} />
     ${query.from && html`<${Button} icon="close" onClick=${() => setQuery({ from: '', to: '', before: '' })}>
       ${clock(query.from)} – ${clock(query.to)}
     </${Button}>`}
   </div>`;
 }
 
-function TransactionList({ page: { items, before, complete }, current, query }) {
+function TransactionList({ page: { items, before, complete, missing }, current, query }) {
   return html`
     ${items.length > 0 ? html`<ol class="transaction-list">
       ${items.map((item) => html`<li key=${item.seq}>
@@ -95,10 +103,15 @@ function TransactionList({ page: { items, before, complete }, current, query }) 
             ${item.tables.map((table) => html`<span key=${table.name}>${visible(table.name)} <${RowCounts}
               ...${table} /></span>`)}
             ${item.statement && html`<span class="mono">${shortened(item.statement, 200)}</span>`}
+            ${item.origin && html`<span class="origin">${visible(madeBy(item.origin))}</span>`}
           </span>
         </a>
+        ${item.changes && html`<div class="row-history"><${RowChanges} changes=${item.changes} untitled /></div>`}
       </li>`)}
     </ol>` : html`<${Empty} title="No transactions">Choose a longer range or fewer filters.</${Empty}>`}
+    ${missing.length > 0 && html`<p class="pager">
+      <${Status} level="warn">No answer from ${missing.join(', ')}: some accounts may be missing</${Status}>
+    </p>`}
     ${before && html`<footer class="pager">
       ${!complete && html`<span class="hint">Not all of the period was searched yet.</span>`}
       <${Button} onClick=${() => setQuery({ before })}>Older transactions</${Button}>
@@ -121,6 +134,8 @@ function TransactionDetail({ seq, query, reload }) {
       ${(data) => html`
         ${!data.complete && html`<p><${Status} level="warn">Large: the counts are of its beginning</${Status}></p>`}
         ${data.statement && html`<pre class="code-block">${visible(data.statement)}</pre>`}
+        ${data.origin?.statements.length > 0 && html`<pre class="code-block">${
+          data.origin.statements.map((text) => visible(text)).join(';\n')}</pre>`}
         ${data.changes.length > 0 && html`<div class="actions">
           <${Button} icon="revert" disabled=${state.busy} onClick=${ask}>Revert …</${Button}>
         </div>`}
@@ -128,6 +143,9 @@ function TransactionDetail({ seq, query, reload }) {
         ${data.changes.length > 0 && html`<${RowChanges} changes=${data.changes} total=${data.rows} />`}
         <${Facts} items=${[
           ['Committed', dateTime(data.at)],
+          ['By', data.origin ? visible(madeBy(data.origin)) : 'Not recorded'],
+          data.origin?.program && ['Program', visible(data.origin.program)],
+          data.origin && ['Leader', data.origin.node],
           ['Size', bytes(data.bytes)],
           ['GTID', html`<span class="mono">${data.gtid}</span>`],
         ]} />
@@ -137,9 +155,9 @@ function TransactionDetail({ seq, query, reload }) {
 }
 
 function History({ path: [current], query }) {
-  const { range = '1h', table, kind, text, from, to, before } = query;
-  const filter = { range, table, kind, text, from, to, before };
-  const histogram = useApi(endpoints.transactionHistogram({ range, table }));
+  const { range = '1h', table, key, account, kind, text, from, to, before } = query;
+  const filter = { range, table, key, account, kind, text, from, to, before };
+  const histogram = useApi(endpoints.transactionHistogram({ range: range === ALL_TIME ? '7d' : range, table }));
   const list = useApi(endpoints.transactions(filter));
   useReload(histogram, 15000);
   return html`<${Page} title="Time machine" request=${endpoints.transactions(filter)}
@@ -155,7 +173,7 @@ function History({ path: [current], query }) {
       </${Loaded}>
     </div>
     <div class="split ${current ? 'with-detail' : ''}">
-      <${Panel} title="Transactions" flush>
+      <${Panel} title=${key ? `History of row ${shortened(key, 60)}` : 'Transactions'} flush>
         <${Loaded} api=${list} rows=${12}>
           ${(page) => html`<${TransactionList} page=${page} current=${current} query=${query} />`}
         </${Loaded}>
