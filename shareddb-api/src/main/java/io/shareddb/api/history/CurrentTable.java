@@ -26,7 +26,8 @@ record CurrentTable(List<String> columns, List<String> generated, boolean hasTri
                     + " AND (delete_rule IN ('CASCADE', 'SET NULL') OR update_rule = 'SET NULL')";
     private static final String KEY_COLUMNS =
             "SELECT column_name, referenced_column_name FROM information_schema.key_column_usage"
-                    + " WHERE table_schema=? AND table_name=? AND constraint_name=? AND referenced_column_name IS NOT NULL";
+                    + " WHERE table_schema=? AND table_name=? AND constraint_name=?"
+                    + " AND referenced_column_name IS NOT NULL";
 
     /** A foreign key whose {@code columns} refer to the {@code referenced} ones of this table. */
     record Cascade(String database, String table, List<String> columns, List<String> referenced) {}

@@ -199,11 +199,12 @@ public final class TransactionHistory {
         try (HistoryReader bounds = new HistoryReader(archive, index);
                 HistoryReader reader = new HistoryReader(archive, index)) {
             long begin = firstSince(bounds, first(), fromMillis);
+            boolean few = last() - begin < parts;
             for (int i = 0; i < parts; i++) {
                 long end = firstSince(bounds, begin, fromMillis + (toMillis - fromMillis) * (i + 1) / parts);
                 List<TransactionOverview> read = new ArrayList<>();
                 for (long seq = begin;
-                        seq < end && read.size() < sample && (seq == begin || !isPast(deadline));
+                        seq < end && read.size() < sample && (few || seq == begin || !isPast(deadline));
                         seq++) {
                     read.add(reader.overview(seq));
                 }

@@ -98,7 +98,8 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         return open(endpoint, caller, options, attributes);
     }
 
-    private SqlSession open(InetSocketAddress server, Caller caller, Options options, Map<String, String> attributes) throws SQLException {
+    private SqlSession open(InetSocketAddress server, Caller caller, Options options, Map<String, String> attributes)
+            throws SQLException {
         try {
             if (!free.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
                 throw new ProblemException(Problem.busy(
