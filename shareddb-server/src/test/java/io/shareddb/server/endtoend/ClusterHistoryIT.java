@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,7 @@ class ClusterHistoryIT {
 
     private static Cluster cluster;
     private final Random random = new Random(Long.getLong("shareddb.test.seed", 1));
-    private final ApiClient api = new ApiClient(cluster.uiPort(cluster.follower()));
+    private ApiClient api;
 
     @BeforeAll
     static void start() throws IOException, SQLException {
@@ -56,6 +57,11 @@ class ClusterHistoryIT {
                     "GRANT SELECT, INSERT, UPDATE ON shop.* TO clerk");
         }
         cluster.awaitHealthy(LIMIT);
+    }
+
+    @BeforeEach
+    void chooseFollower() {
+        api = new ApiClient(cluster.uiPort(cluster.follower()));
     }
 
     @AfterAll
