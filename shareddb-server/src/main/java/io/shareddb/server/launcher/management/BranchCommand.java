@@ -40,7 +40,7 @@ final class BranchCommand extends ClusterCommand {
     @Option(names = "--for", paramLabel = "PERIOD", description = "How long it lives: 30m, 2h, 7d. Default: 1h.")
     private String life = "1h";
 
-    @Option(names = "--wait", hidden = true) // accepted as by all long commands; this one always waits
+    @Option(names = "--wait", description = "Accepted as by all long commands; this one always waits.")
     private boolean unusedWait;
 
     @Override
