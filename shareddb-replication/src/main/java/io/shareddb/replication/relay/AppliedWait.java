@@ -17,4 +17,9 @@ public interface AppliedWait {
      * @throws EngineException if it cannot be asked now
      */
     boolean await(EnginePosition position, Duration timeout);
+
+    /** Whether the engine may receive transaction {@code seq} now; see {@link RelayGate#await}. */
+    default boolean admits(long seq, Duration timeout) throws InterruptedException {
+        return true;
+    }
 }

@@ -171,6 +171,7 @@ final class BinlogDumpSession implements Runnable {
                 if (dialect.waitsForEarlier(headOf(next))) {
                     awaitEarlier(events, out);
                 }
+                awaitAdmission(next.seq(), events, out);
                 events.transaction(next);
                 sent = sent.plus(next.gtid());
                 served = next.seq();
@@ -209,6 +210,17 @@ final class BinlogDumpSession implements Runnable {
             } else {
                 heartbeatWhenDue(events);
             }
+        }
+    }
+
+    private void awaitAdmission(long seq, EventStream events, PacketStream out)
+            throws IOException, InterruptedException {
+        for (Duration wait = Duration.ZERO; !applied.admits(seq, wait); wait = CHECK) {
+            if (!isOpen()) {
+                throw new IOException("the engine closed the connection");
+            }
+            heartbeatWhenDue(events);
+            out.flush();
         }
     }
 

@@ -5,19 +5,23 @@ import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineState;
 import io.shareddb.replication.engine.RelayAddress;
+import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.replication.engine.sql.AdminSession;
 import io.shareddb.replication.engine.sql.GlobalVariables;
 import io.shareddb.replication.engine.sql.LoadMarker;
 import io.shareddb.replication.engine.sql.Quoting;
+import io.shareddb.replication.engine.sql.RowReaders;
 import io.shareddb.replication.engine.sql.Sessions;
 import io.shareddb.replication.engine.sql.SqlEngine;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.SnapshotSource;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -192,5 +196,17 @@ final class MariaDbEngine extends SqlEngine {
     @Override
     public SnapshotSource snapshotSource() {
         return new MariaDbSnapshotSource(access());
+    }
+
+    @Override
+    public BulkConnection connectReader() throws IOException {
+        return RowReaders.connect(access(), MariaDbSnapshotSource.SETUP);
+    }
+
+    @Override
+    public Optional<EnginePosition> beginRead(BulkConnection reader, Supplier<EnginePosition> committed)
+            throws IOException {
+        reader.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+        return Optional.of(MariaDbSnapshotSource.positionOf(reader));
     }
 }

@@ -41,7 +41,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
     private static final int MAX_ATTEMPTS = 20;
     private static final int FREE_ATTEMPTS = 2; // on a leader, in which nobody waits
     private static final int READERS = 4;
-    private static final List<String> SETUP = List.of(
+    static final List<String> SETUP = List.of(
             "SET SESSION sql_log_bin=0, sql_mode='', time_zone='+00:00', max_statement_time=0, net_write_timeout=3600,"
                     + " sql_quote_show_create=1, lock_wait_timeout=30, innodb_lock_wait_timeout=3600",
             "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
@@ -91,6 +91,11 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
                 target.restart(String.valueOf(e.getMessage()));
             }
         }
+    }
+
+    /** What the consistent read of {@code reader} sees. */
+    static MariaDbPosition positionOf(BulkConnection reader) throws IOException {
+        return Copy.position(reader);
     }
 
     private static final class SchemaMovedException extends Exception {

@@ -5,17 +5,21 @@ import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineState;
 import io.shareddb.replication.engine.RelayAddress;
+import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.replication.engine.sql.AdminSession;
 import io.shareddb.replication.engine.sql.GlobalVariables;
 import io.shareddb.replication.engine.sql.LoadMarker;
 import io.shareddb.replication.engine.sql.Quoting;
+import io.shareddb.replication.engine.sql.RowReaders;
 import io.shareddb.replication.engine.sql.SqlEngine;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.SnapshotSource;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -200,5 +204,23 @@ final class MySqlEngine extends SqlEngine {
     @Override
     public SnapshotSource snapshotSource() {
         return new MySqlSnapshotSource(access());
+    }
+
+    @Override
+    public BulkConnection connectReader() throws IOException {
+        return RowReaders.connect(access(), MySqlSnapshotSource.READER_SETUP);
+    }
+
+    /**
+     * MySQL does not tell the position of a read. But a read sees all that was executed before it began, and nothing
+     * that the log had not committed by then. If these two are equal, that is its position.
+     */
+    @Override
+    public Optional<EnginePosition> beginRead(BulkConnection reader, Supplier<EnginePosition> committed)
+            throws IOException {
+        EnginePosition before = MySqlPosition.parse(String.valueOf(
+                reader.rows("SELECT @@GLOBAL.gtid_executed").get(0).get(0)));
+        reader.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+        return Optional.of(committed.get()).filter(before::equals);
     }
 }

@@ -5,12 +5,15 @@ import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineInfo;
 import io.shareddb.replication.engine.SessionDialect;
+import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.SnapshotLoader;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -256,4 +259,16 @@ public abstract class SqlEngine implements Engine {
     public final SnapshotLoader snapshotLoader() {
         return new SqlSnapshotLoader(access, load);
     }
+
+    /** Opens a connection for long consistent reads, which gets values as they are stored. The caller closes it. */
+    public abstract BulkConnection connectReader() throws IOException;
+
+    /**
+     * Begins a consistent read on a leading engine, without making any writer wait.
+     *
+     * @param committed the end of the log at the moment of each call
+     * @return exactly what the read sees; empty if that is not known, and another attempt is needed
+     */
+    public abstract Optional<EnginePosition> beginRead(BulkConnection reader, Supplier<EnginePosition> committed)
+            throws IOException;
 }
