@@ -1,5 +1,6 @@
 package io.shareddb.server;
 
+import io.shareddb.api.check.CheckedEngine;
 import io.shareddb.api.cluster.HttpPeerClient;
 import io.shareddb.cluster.discovery.Discovery;
 import io.shareddb.cluster.member.LocalNode;
@@ -60,6 +61,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -108,6 +110,7 @@ final class ClusterMember implements AutoCloseable {
     private final RetiredLog former;
     private final Consumer<Throwable> failed;
     private final StaleReadPolicy withoutLeader;
+    private volatile Set<String> allowedDonors = Set.of(); // member ids; none: all
     private volatile boolean logRuns;
     private volatile boolean formerKept = true;
     private final LogRetentionAdapter history;
@@ -231,7 +234,7 @@ final class ClusterMember implements AutoCloseable {
                 archive,
                 with.captures(),
                 with.relay()::address,
-                new Reseed(poller::statuses, () -> archive.firstSeq() - 1, peers),
+                new Reseed(this::donors, () -> archive.firstSeq() - 1, peers),
                 store,
                 poller::statuses,
                 clients,
@@ -429,6 +432,20 @@ final class ClusterMember implements AutoCloseable {
 
     private Optional<EngineKind> engineKind() {
         return Optional.ofNullable(roleStatus().engine()).map(EngineSummary::kind);
+    }
+
+    private List<PeerStatus> donors() {
+        Set<String> allowed = allowedDonors;
+        return poller.statuses().stream()
+                .filter(peer ->
+                        allowed.isEmpty() || allowed.contains(peer.member().id().value()))
+                .toList();
+    }
+
+    /** Empty on a witness. */
+    Optional<CheckedEngine> checkedEngine() {
+        return side.map(with ->
+                new CheckedEngine(with.engine(), archive, with.relay().gate(), donors -> allowedDonors = donors));
     }
 
     MembershipManager keeper() {

@@ -3,6 +3,9 @@ package io.shareddb.server;
 import io.shareddb.api.audit.AuditWriter;
 import io.shareddb.api.backup.BackupFeature;
 import io.shareddb.api.changes.ChangeEndpoints;
+import io.shareddb.api.check.CheckEndpoints;
+import io.shareddb.api.check.CheckTimer;
+import io.shareddb.api.check.SelfCheck;
 import io.shareddb.api.cluster.HttpPeerClient;
 import io.shareddb.api.data.DataEndpoints;
 import io.shareddb.api.data.SqlConnections;
@@ -25,6 +28,7 @@ import io.shareddb.replication.archive.LogArchive;
 import io.shareddb.replication.log.NodeId;
 import io.shareddb.server.access.ClientAddresses;
 import io.shareddb.server.accounts.EngineAccounts;
+import io.shareddb.server.config.CheckConfig;
 import io.shareddb.server.config.NodeConfig;
 import io.shareddb.server.history.NodeHistory;
 import io.shareddb.server.layout.NodeLayout;
@@ -135,6 +139,7 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
 
         List<EndpointGroup> features = new ArrayList<>(access.endpoints());
         features.addAll(cluster.groups());
+        features.add(selfCheck(node, nodes, cluster, cleanup));
         features.add(new DiagnosticsEndpoints(Diagnostics.of(node.layout(), node.config())));
         BackupFeature backups = cleanup.add(
                 "backups",
@@ -199,6 +204,22 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
                 () -> NodeDetails.of(timings.timings(), variables.read()),
                 node.layout(),
                 cleanup);
+    }
+
+    private static EndpointGroup selfCheck(Node node, NodeRequests nodes, ClusterFeatures cluster, Cleanup cleanup) {
+        Clock clock = Clock.systemUTC();
+        SelfCheck check = new SelfCheck(
+                node.service(),
+                () -> node.member().get().flatMap(ClusterMember::checkedEngine),
+                cluster.monitor(),
+                nodes,
+                node.settings().store(),
+                clock);
+        cleanup.add(
+                "self-check",
+                new CheckTimer(
+                        check, () -> CheckConfig.of(node.config()), cluster.monitor(), cluster.operations(), clock));
+        return new CheckEndpoints(check, cluster.operations(), nodes);
     }
 
     private static ApiAccess access(

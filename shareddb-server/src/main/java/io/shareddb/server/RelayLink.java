@@ -7,8 +7,10 @@ import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineProcess;
 import io.shareddb.replication.engine.RelayAddress;
 import io.shareddb.replication.gtid.EnginePosition;
+import io.shareddb.replication.relay.AppliedWait;
 import io.shareddb.replication.relay.BinlogServer;
 import io.shareddb.replication.relay.RelayConfig;
+import io.shareddb.replication.relay.RelayGate;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * address from which packets to the engine come. That may change when the engine moves, and then the relay does too.
  * Thread-safe.
  */
-final class RelayLink implements AutoCloseable {
+final class RelayLink implements AppliedWait, AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
     private static final String ANY = "0.0.0.0";
 
@@ -32,6 +34,7 @@ final class RelayLink implements AutoCloseable {
     private final Optional<String> configured;
     private final TransactionArchive archive;
     private final EventLoopGroup loops;
+    private final RelayGate gate = new RelayGate(System::nanoTime);
     private @Nullable BinlogServer relay; // guarded by this
     private String bound = ""; // guarded by this
 
@@ -56,7 +59,7 @@ final class RelayLink implements AutoCloseable {
                         RelayConfig.onLoopback().withHost(bind),
                         engine.family(),
                         archive,
-                        this::awaitApplied,
+                        this,
                         loops,
                         new SecureRandom());
                 relay = current;
@@ -69,7 +72,17 @@ final class RelayLink implements AutoCloseable {
         }
     }
 
-    private boolean awaitApplied(EnginePosition position, Duration timeout) {
+    RelayGate gate() {
+        return gate;
+    }
+
+    @Override
+    public boolean admits(long seq, Duration timeout) throws InterruptedException {
+        return gate.await(seq, timeout);
+    }
+
+    @Override
+    public boolean await(EnginePosition position, Duration timeout) {
         return engine.family().administer(engine.access()).awaitApplied(position, timeout);
     }
 

@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Changes of the cluster from their beginning to the moment at which one can see them. Thread-safe; blocks. */
-final class ClusterChanges {
+public final class ClusterChanges {
     private static final Duration ANSWERS = Duration.ofSeconds(40);
     private static final Duration TAKES_OVER = Duration.ofSeconds(30);
 
@@ -37,7 +37,7 @@ final class ClusterChanges {
     private final ManagementService service;
     private final ClusterMonitor monitor;
 
-    ClusterChanges(ManagementService service, ClusterMonitor monitor) {
+    public ClusterChanges(ManagementService service, ClusterMonitor monitor) {
         this.service = service;
         this.monitor = monitor;
     }
@@ -48,7 +48,7 @@ final class ClusterChanges {
      * @param to null: whichever is best prepared
      * @param force cut off what clients are at if they are at work without a break
      */
-    Map<String, String> switchover(@Nullable NodeView to, boolean force, Progress progress) throws Exception {
+    public Map<String, String> switchover(@Nullable NodeView to, boolean force, Progress progress) throws Exception {
         progress.cancellable(false);
         String elected = "";
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) { // elections may interfere

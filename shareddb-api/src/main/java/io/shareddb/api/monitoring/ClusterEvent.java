@@ -27,6 +27,9 @@ public record ClusterEvent(
         String text,
         String detail,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Vote> votes) {
+    /** The kind of the self-check's events. Level {@code error} means that data differ, {@code info} that they do not. */
+    public static final String CHECK = "check";
+
     /**
      * What a node knew when the leader changed.
      *

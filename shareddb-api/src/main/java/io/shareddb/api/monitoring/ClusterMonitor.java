@@ -300,7 +300,18 @@ public final class ClusterMonitor implements AutoCloseable {
     public ClusterView view() {
         Map<NodeId, Heard> heard = new HashMap<>();
         peers.forEach((node, peer) -> heard.put(node, new Heard(peer.report().figures(), peer.roundTripMillis())));
-        return ClusterView.of(state, own, heard, leaderSince(), version);
+        return ClusterView.of(state, own, heard, leaderSince(), version, dataDiffer());
+    }
+
+    /** What the last self-check said that came to a conclusion. */
+    private boolean dataDiffer() {
+        return events
+                .newest(
+                        1,
+                        event -> event.kind().equals(ClusterEvent.CHECK)
+                                && !event.level().equals("warn"))
+                .stream()
+                .anyMatch(event -> event.level().equals("error"));
     }
 
     private @Nullable String leaderSince() {

@@ -61,7 +61,8 @@ public record ClusterView(
             @Nullable NodeFigures own,
             Map<NodeId, Heard> heard,
             @Nullable String leaderSince,
-            String version) {
+            String version,
+            boolean dataDiffer) {
         NodeStatus status = state.status();
         List<PeerStatus> peers = state.peers();
         Optional<Members> members = state.log();
@@ -94,7 +95,7 @@ public record ClusterView(
                 names.of(state.member()),
                 String.valueOf(committed),
                 quorum,
-                Health.of(nodes, leader == null ? null : names.of(leader), quorum),
+                Health.of(nodes, leader == null ? null : names.of(leader), quorum, dataDiffer),
                 own == null || own.oldestSeq() == 0 ? null : new Oldest(String.valueOf(own.oldestSeq())),
                 nodes,
                 waiting);

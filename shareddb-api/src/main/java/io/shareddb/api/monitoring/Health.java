@@ -19,10 +19,13 @@ public record Health(String level, String sentence, String advice) {
     private static final long NOTABLE_TRANSACTIONS = 100;
     private static final double NOTABLE_SECONDS = 5;
 
-    static Health of(List<NodeView> nodes, @Nullable String leader, Quorum quorum) {
+    static Health of(List<NodeView> nodes, @Nullable String leader, Quorum quorum, boolean dataDiffer) {
         List<String> remarks = new ArrayList<>();
         for (NodeView node : nodes) {
             remark(node, remarks);
+        }
+        if (dataDiffer) {
+            remarks.add("the self-check found different data (see shareddb check --last)");
         }
         long healthy = nodes.stream().filter(NodeView::healthy).count();
         boolean writes = nodes.stream().anyMatch(node -> node.role().equals("leader"));

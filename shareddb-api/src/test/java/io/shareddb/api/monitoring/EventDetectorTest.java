@@ -78,7 +78,7 @@ class EventDetectorTest {
                 new LeadershipWatch.Change(B, A, "", NOON, NOON, new LeadershipNote(5, 12, "takes over"));
         LeadershipNote note = new LeadershipNote(5, 11, "followed node1");
         Map<NodeId, LeadershipNote> notes = Map.of(A, note, C, note);
-        ClusterView view = ClusterView.of(state, null, Map.of(), null, "1.0");
+        ClusterView view = ClusterView.of(state, null, Map.of(), null, "1.0", false);
         detector.look(view, Optional.of(change), notes, operations, NodeNames.of(state));
         detector.look(view, Optional.of(change), notes, operations, NodeNames.of(state)); // is not told again
         List<ClusterEvent> told = log.newest(10, event -> event.kind().equals("leader"));

@@ -37,6 +37,7 @@ final class NodeConfigReader {
     static NodeConfig read(SettingReader reader) {
         Secret password = password(reader);
         Ports ports = ports(reader);
+        CheckConfig.read(reader);
         ClusterConfig cluster = cluster(reader);
         Path directory = path(reader, Setting.DATA_DIR).toAbsolutePath().normalize();
         NodeConfig config = new NodeConfig(
@@ -59,6 +60,7 @@ final class NodeConfigReader {
     /** Reads what can be changed while a node runs; the rest stays, whatever has become of files that it names. */
     static NodeConfig change(NodeConfig config, SettingSources sources, Set<Setting> changed) {
         SettingReader reader = new SettingReader(sources);
+        CheckConfig.read(reader);
         AccessConfig access = access(reader, config.access().password());
         NodeConfig other = new NodeConfig(
                 config.nodeName(),

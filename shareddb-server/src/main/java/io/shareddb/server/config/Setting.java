@@ -57,6 +57,8 @@ public enum Setting {
     REPLACE_AFTER(
             "off",
             "silence after which a voter is removed, if CLUSTER_SIZE voters are left without it and more than half of them live"),
+    CHECK_INTERVAL("7d", "time between self-checks, which compare the data of all nodes; or off"),
+    CHECK_REPAIR("false", "whether a scheduled self-check reseeds nodes that differ from the majority"),
     LEADER_TIMEOUT("1s", "silence after which a leader is given up; a lost connection is noticed sooner"),
     DISCOVERY(
             "",
@@ -141,6 +143,8 @@ public enum Setting {
             BACKUP_KEEP_SIZE,
             WHITELIST,
             READ_CONSISTENCY,
+            CHECK_INTERVAL,
+            CHECK_REPAIR,
             MAX_CONNECTIONS,
             MAX_CONNECTIONS_PER_ADDRESS,
             MAX_UNAUTHENTICATED,

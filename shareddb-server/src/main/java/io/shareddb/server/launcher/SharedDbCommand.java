@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
             "6:no node answers, or the cluster has no leader",
             "7:the cluster refused what was asked, or it must not be done: nothing changed",
             "8:log in first, or the account or token may not do this",
+            "9:the check found differences, or could not compare everything",
             "130, 143:stopped by Ctrl-C or SIGTERM, in order"
         },
         footerHeading = "%nExamples:%n",

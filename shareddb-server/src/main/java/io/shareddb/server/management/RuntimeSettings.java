@@ -91,6 +91,11 @@ public final class RuntimeSettings implements SettingsService {
         return setting;
     }
 
+    /** Where this node keeps its small documents. */
+    public StateStore store() {
+        return store;
+    }
+
     /** The configuration now. */
     public synchronized NodeConfig now() {
         return now;

@@ -64,8 +64,13 @@ final class SettingList {
             case READ_CONSISTENCY -> List.of("eventual", "session", "node", "strong");
             case STALE_READS -> List.of("refuse", "allow");
             case LOG_LEVEL -> List.of("ERROR", "WARN", "INFO", "DEBUG");
-            case CLUSTER_TLS, AUTH_MASTER_ONLY, SECRETS_BY_ADDRESS, METRICS_LOGIN, BACKUP_VERIFY, HISTORY_STATEMENTS ->
-                List.of("true", "false");
+            case CHECK_REPAIR,
+                    CLUSTER_TLS,
+                    AUTH_MASTER_ONLY,
+                    SECRETS_BY_ADDRESS,
+                    METRICS_LOGIN,
+                    BACKUP_VERIFY,
+                    HISTORY_STATEMENTS -> List.of("true", "false");
             default -> null;
         };
     }

@@ -19,7 +19,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -32,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.shareddb.server.endtoend.EngineChoice#present")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReplicationIT {
     @TempDir
     static Path directory;
@@ -54,6 +58,12 @@ class ReplicationIT {
     @AfterParameterizedClassInvocation
     static void stop() {
         cluster.close();
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE) // so that it compares what all other tests have written
+    void selfCheckFindsAndRepairsChangesThatBypassedTheLog() throws Exception {
+        new SelfCheckScenario(cluster, engine, directory).run();
     }
 
     @Test

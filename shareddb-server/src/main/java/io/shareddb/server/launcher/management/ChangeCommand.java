@@ -41,7 +41,7 @@ abstract class ChangeCommand extends ClusterCommand {
     }
 
     @Override
-    final int run(ManagementClient cluster, Output output) throws InterruptedException {
+    int run(ManagementClient cluster, Output output) throws InterruptedException {
         if (dryRun) {
             JsonNode preview = cluster.call(request().with("dryRun", true));
             if (preview.has("operation")) {
@@ -61,13 +61,19 @@ abstract class ChangeCommand extends ClusterCommand {
             output.answer(answer, sentence(answer));
         } else if (wait || !isLong()) {
             JsonNode ended = new OperationWatch(cluster, output.terminal()).awaitDone(operation);
-            output.answer(ended, sentence(ended.path("result")));
+            return finish(ended, cluster, output);
         } else {
             String id = operation.path("id").asText();
             output.answer(
                     operation,
                     operation.path("title").asText() + ": begun. To follow it: shareddb operations " + id + " --wait");
         }
+        return ExitCodes.OK;
+    }
+
+    /** Prints an operation that is done, and returns the exit code. */
+    int finish(JsonNode operation, ManagementClient cluster, Output output) throws InterruptedException {
+        output.answer(operation, sentence(operation.path("result")));
         return ExitCodes.OK;
     }
 

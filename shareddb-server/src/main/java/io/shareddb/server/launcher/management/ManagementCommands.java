@@ -19,6 +19,7 @@ public final class ManagementCommands {
                         new AddCommand(),
                         new RemoveCommand(),
                         new ReseedCommand(),
+                        new CheckCommand(),
                         new OperationsCommand(),
                         new CancelCommand(),
                         new ConfigCommand(),

@@ -11,6 +11,7 @@ public final class ExitCodes {
     public static final int UNREACHABLE = 6;
     public static final int REFUSED = 7;
     public static final int NOT_ALLOWED = 8;
+    public static final int CHECK_FAILED = 9;
 
     private ExitCodes() {}
 }

@@ -1,0 +1,12 @@
+package io.shareddb.api.check;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * When checks run by themselves.
+ *
+ * @param interval from the end of one check to the next; empty for never
+ * @param repair whether these checks repair what they find
+ */
+public record CheckSchedule(Optional<Duration> interval, boolean repair) {}

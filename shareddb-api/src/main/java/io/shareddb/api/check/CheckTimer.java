@@ -1,0 +1,112 @@
+package io.shareddb.api.check;
+
+import io.shareddb.api.endpoint.Request;
+import io.shareddb.api.management.OperationEndpoints;
+import io.shareddb.api.monitoring.ClusterEvent;
+import io.shareddb.api.monitoring.ClusterMonitor;
+import io.shareddb.api.operation.Operation;
+import java.io.InputStream;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts scheduled checks on the leader, and watches this node's part in any check. Thread-safe. */
+public final class CheckTimer implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(CheckTimer.class);
+    private static final int WATCH_MILLIS = 250;
+    private static final int SCHEDULE_MILLIS = 2000;
+
+    private final SelfCheck check;
+    private final Supplier<CheckSchedule> schedule;
+    private final ClusterMonitor monitor;
+    private final OperationEndpoints operations;
+    private final Clock clock;
+    private final ScheduledExecutorService thread;
+
+    /** Starts its thread. */
+    public CheckTimer(
+            SelfCheck check,
+            Supplier<CheckSchedule> schedule,
+            ClusterMonitor monitor,
+            OperationEndpoints operations,
+            Clock clock) {
+        this.check = check;
+        this.schedule = schedule;
+        this.monitor = monitor;
+        this.operations = operations;
+        this.clock = clock;
+        thread = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread named = new Thread(task, monitor.own().name() + "-check-timer");
+            named.setDaemon(true);
+            return named;
+        });
+        every(WATCH_MILLIS, check.participant()::watch);
+        every(SCHEDULE_MILLIS, this::startIfDue);
+    }
+
+    private void every(int millis, Runnable task) {
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                log.debug("the self-check's timer tries again: {}", e.toString());
+            }
+        };
+        var unused = thread.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void startIfDue() {
+        CheckSchedule now = schedule.get();
+        boolean leads = monitor.node(monitor.own().id().value())
+                .filter(node -> node.role().equals("leader"))
+                .isPresent();
+        if (leads
+                && now.interval().filter(this::hasPassed).isPresent()
+                && check.preview(now.repair()).allowed()) {
+            Request request = new Request(Round.COORDINATOR, Map.of(), Map.of(), InputStream.nullInputStream());
+            operations.start(
+                    request,
+                    SelfCheck.KIND,
+                    "Scheduled self-check",
+                    null,
+                    progress -> check.run(now.repair(), progress));
+        }
+    }
+
+    /**
+     * Counts from the last check, or else from the oldest event. Events survive restarts and changes of leader.
+     * Operations count too, because a cancelled check leaves no event.
+     */
+    private boolean hasPassed(Duration interval) {
+        List<ClusterEvent> events = monitor.events(Integer.MAX_VALUE, Optional.empty());
+        if (events.isEmpty()) {
+            return false;
+        }
+        ClusterEvent last = events.stream()
+                .filter(event -> event.kind().equals(SelfCheck.KIND))
+                .findFirst()
+                .orElse(events.get(events.size() - 1));
+        Stream<String> starts = monitor.operations().stream()
+                .filter(operation -> operation.kind().equals(SelfCheck.KIND))
+                .map(Operation::startedAt);
+        return Stream.concat(Stream.of(last.at()), starts)
+                .map(Instant::parse)
+                .allMatch(clock.instant().minus(interval)::isAfter);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        check.participant().close();
+    }
+}

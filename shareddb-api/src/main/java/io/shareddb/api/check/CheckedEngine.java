@@ -1,0 +1,16 @@
+package io.shareddb.api.check;
+
+import io.shareddb.replication.archive.TransactionArchive;
+import io.shareddb.replication.engine.EngineProcess;
+import io.shareddb.replication.relay.RelayGate;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * What the self-check needs of a node that has data.
+ *
+ * @param gate of its relay
+ * @param restrictDonors takes the member ids of the only nodes that a reseed may copy from; none: any node
+ */
+public record CheckedEngine(
+        EngineProcess process, TransactionArchive archive, RelayGate gate, Consumer<Set<String>> restrictDonors) {}

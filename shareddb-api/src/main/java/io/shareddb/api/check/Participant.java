@@ -1,0 +1,93 @@
+package io.shareddb.api.check;
+
+import io.shareddb.api.endpoint.Response;
+import io.shareddb.api.http.Problem;
+import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.management.ManagementService;
+import io.shareddb.cluster.peer.Failures;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the coordinator of a check. A new session replaces the one before. Thread-safe. */
+final class Participant implements AutoCloseable {
+    /** The number of the call that ends a session. */
+    static final int END = -1;
+
+    private final Supplier<Optional<CheckedEngine>> engine;
+    private final ManagementService service;
+    private volatile @Nullable CheckSession session; // written under this object's lock
+
+    /**
+     * A call, which is repeated until its step is done.
+     *
+     * @param number of the step in its session, from 1
+     * @param step null: only keeps the session alive
+     */
+    record Call(String session, int number, @Nullable Step step) {}
+
+    Participant(Supplier<Optional<CheckedEngine>> engine, ManagementService service) {
+        this.engine = engine;
+        this.service = service;
+    }
+
+    /** Blocks for a second at most. Answers 200 with the result, or 204 while there is none. */
+    Response.Whole answer(Call call) throws InterruptedException {
+        Optional<Future<Object>> running = accept(call);
+        try {
+            return running.isEmpty()
+                    ? Response.nothing()
+                    : Response.json(running.get().get(1, TimeUnit.SECONDS));
+        } catch (TimeoutException e) {
+            return Response.nothing();
+        } catch (ExecutionException e) {
+            throw new ProblemException(
+                    Problem.conflict(String.valueOf(Failures.cause(e).getMessage())));
+        }
+    }
+
+    private synchronized Optional<Future<Object>> accept(Call call) {
+        closeIfInvalid();
+        CheckSession current = session;
+        if (current == null || !current.id().equals(call.session())) {
+            if (call.number() != 1) {
+                throw new ProblemException(Problem.conflict("its role or its leader changed during the check"));
+            }
+            close();
+            current = new CheckSession(
+                    call.session(),
+                    engine.get().orElseThrow(() -> new ProblemException(Problem.conflict("it has no data"))),
+                    service);
+            session = current;
+        }
+        current.keepAlive();
+        if (call.number() == END) {
+            close();
+        }
+        Step step = call.step();
+        return step == null ? Optional.empty() : Optional.of(current.submit(call.number(), step));
+    }
+
+    /** Keeps a session out of the way of clients and of a new leader. To be called several times a second. */
+    void watch() {
+        closeIfInvalid();
+        Optional.ofNullable(session).ifPresent(CheckSession::yieldToWaiters);
+    }
+
+    private synchronized void closeIfInvalid() {
+        CheckSession current = session;
+        if (current != null && !current.valid()) {
+            close();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        Optional.ofNullable(session).ifPresent(CheckSession::close);
+        session = null;
+    }
+}

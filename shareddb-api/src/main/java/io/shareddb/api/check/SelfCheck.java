@@ -1,0 +1,208 @@
+package io.shareddb.api.check;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.shareddb.api.endpoint.NodeRequests;
+import io.shareddb.api.endpoint.Preview;
+import io.shareddb.api.http.Problem;
+import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.management.ClusterChanges;
+import io.shareddb.api.management.ManagementService;
+import io.shareddb.api.monitoring.ClusterEvent;
+import io.shareddb.api.monitoring.ClusterMonitor;
+import io.shareddb.api.monitoring.ClusterView;
+import io.shareddb.api.monitoring.NodeView;
+import io.shareddb.api.operation.Progress;
+import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.cluster.member.StateException;
+import io.shareddb.cluster.member.StateStore;
+import io.shareddb.cluster.peer.Failures;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Coordinates checks and repairs, and keeps the last report. Thread-safe. */
+public final class SelfCheck {
+    /** The kind of its operations and events. */
+    static final String KIND = ClusterEvent.CHECK;
+
+    private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
+    private static final Duration SETTLES = Duration.ofSeconds(30);
+
+    private final ClusterMonitor monitor;
+    private final ClusterChanges changes;
+    private final NodeRequests nodes;
+    private final Participant participant;
+    private final StateStore store;
+    private final Clock clock;
+    private final AtomicBoolean running = new AtomicBoolean();
+
+    /**
+     * Nothing runs yet.
+     *
+     * @param engine empty on a witness, and until the node has joined
+     * @param store keeps the report
+     */
+    public SelfCheck(
+            ManagementService service,
+            Supplier<Optional<CheckedEngine>> engine,
+            ClusterMonitor monitor,
+            NodeRequests nodes,
+            StateStore store,
+            Clock clock) {
+        this.monitor = monitor;
+        this.changes = new ClusterChanges(service, monitor);
+        this.nodes = nodes;
+        this.participant = new Participant(engine, service);
+        this.store = store;
+        this.clock = clock;
+    }
+
+    Participant participant() {
+        return participant;
+    }
+
+    Preview preview(boolean repair) {
+        Preview.Builder checks = new Preview.Builder();
+        long serving = Comparison.withData(monitor.view()).stream()
+                .filter(NodeView::healthy)
+                .count();
+        if (running.get()) {
+            return checks.error("A check is running already.").build();
+        }
+        if (serving < 2) {
+            return checks.error("A check needs at least two healthy nodes with data.")
+                    .build();
+        }
+        checks.ok(serving + " nodes read all their tables. Writes continue.");
+        return (repair ? checks.warn("A node that differs from the majority is reseeded.") : checks).build();
+    }
+
+    /** Returns the result of the operation. Everybody may read that, so it has no names of tables and no values. */
+    Map<String, String> run(boolean repair, Progress progress) throws Exception {
+        if (!running.compareAndSet(false, true)) {
+            throw new ProblemException(Problem.conflict("A check is running already."));
+        }
+        try {
+            Comparison comparison = new Comparison(monitor.view(), this::round, progress);
+            CheckReport report = comparison.run(clock);
+            publish(report);
+            if (repair && !report.differences().isEmpty()) {
+                report = repair(comparison, report, progress);
+                publish(report);
+            }
+            return Map.of("outcome", report.outcome(), "summary", report.summary(), "endedAt", report.endedAt());
+        } catch (ProblemException | ExecutionException | TimeoutException e) {
+            monitor.happened(
+                    KIND,
+                    "warn",
+                    null,
+                    "The self-check failed",
+                    String.valueOf(Failures.cause(e).getMessage()));
+            throw e;
+        } finally {
+            running.set(false);
+        }
+    }
+
+    private Round round(List<NodeView> members) {
+        return new Round(members, nodes, participant);
+    }
+
+    private CheckReport repair(Comparison comparison, CheckReport found, Progress progress) throws Exception {
+        Optional<NodeView> successor = comparison.sound().stream()
+                .filter(node -> Boolean.TRUE.equals(node.votes()))
+                .findFirst();
+        if (successor.isEmpty()) {
+            return found.after(
+                    "different",
+                    "Not repaired: no voting node agrees with a majority in everything.",
+                    List.of(),
+                    clock.instant());
+        }
+        progress.cancellable(false);
+        List<String> names = comparison.deviating().stream().map(NodeView::id).toList();
+        if (names.contains(String.valueOf(monitor.view().leader()))) {
+            changes.switchover(successor.get(), false, progress);
+        }
+        Step step = new Step.Repair(
+                comparison.sound().stream().map(NodeView::memberId).collect(Collectors.toSet()));
+        for (NodeView node : comparison.deviating()) {
+            progress.phase("Reseeding " + node.id());
+            awaitHealthy(found.nodes());
+            try (Round round = round(List.of(node))) {
+                round.askAll(step, new TypeReference<Boolean>() {});
+            } catch (Round.NodeException e) {
+                throw e.asProblem();
+            }
+        }
+        progress.cancellable(true);
+        CheckReport again = new Comparison(awaitHealthy(found.nodes()), this::round, progress).run(clock);
+        Set<String> unverified =
+                again.skipped().stream().map(CheckReport.Skipped::name).collect(Collectors.toSet());
+        boolean verified = again.differences().isEmpty()
+                && again.nodes().containsAll(found.nodes())
+                && found.differences().stream().noneMatch(difference -> unverified.contains(difference.name()));
+        return found.after(
+                verified ? "repaired" : "different",
+                "Reseeded " + String.join(", ", names) + " and checked again. " + again.summary(),
+                names,
+                clock.instant());
+    }
+
+    /** This node learns with a delay how the others are. */
+    private ClusterView awaitHealthy(List<String> names) throws InterruptedException {
+        long began = System.nanoTime();
+        while (true) {
+            ClusterView now = monitor.view();
+            if (now.nodes().stream().allMatch(node -> node.healthy() || !names.contains(node.id()))
+                    || System.nanoTime() - began > SETTLES.toNanos()) {
+                return now;
+            }
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
+    }
+
+    private void publish(CheckReport report) {
+        try {
+            store.write(KIND, ClusterJson.mapper().writeValueAsString(report));
+        } catch (IOException | StateException e) {
+            log.warn("the report of the self-check cannot be saved: {}", e.toString());
+        }
+        switch (report.outcome()) {
+            case "different" -> tell("error", "found differences", report);
+            case "incomplete" -> tell("warn", "could not compare everything", report);
+            case "repaired" -> tell("info", "repaired the differences", report);
+            default -> tell("info", "found no difference", report);
+        }
+    }
+
+    private void tell(String level, String what, CheckReport report) {
+        log.info("self-check {}: {}", what, report.summary());
+        monitor.happened(KIND, level, null, "The self-check " + what, report.summary());
+    }
+
+    /** Of the last check that this node coordinated. */
+    Optional<CheckReport> lastReport() {
+        try {
+            Optional<String> json = store.read(KIND);
+            return json.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(ClusterJson.mapper().readValue(json.get(), CheckReport.class));
+        } catch (IOException | StateException e) {
+            log.warn("the report of the self-check cannot be read: {}", e.toString());
+            return Optional.empty();
+        }
+    }
+}

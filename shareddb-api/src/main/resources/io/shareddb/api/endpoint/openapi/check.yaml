@@ -1,0 +1,83 @@
+paths:
+  /v1/check:
+    post:
+      summary: Compares the data of all nodes
+      description: The result of the operation has the outcome, summary and endedAt of the report.
+      operationId: startCheck
+      parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                repair: {type: boolean, description: Reseed the nodes that differ from the majority.}
+      responses:
+        "200": {$ref: "#/components/responses/Previewed"}
+        "202": {$ref: "#/components/responses/Started"}
+    get:
+      summary: The report of the last check
+      description: Needs the scope admin, because it shows values of rows.
+      operationId: getCheckReport
+      responses:
+        "200":
+          description: The report
+          content: {application/json: {schema: {$ref: "#/components/schemas/CheckReport"}}}
+  /v1/check/steps:
+    post:
+      summary: One step of a check, between nodes
+      description: Internal. Every caller on the management port is refused.
+      operationId: runCheckStep
+      requestBody:
+        content: {application/json: {schema: {type: object, additionalProperties: {}}}}
+      responses:
+        "200": {description: The result of the step}
+        "204": {description: There is no result yet}
+components:
+  schemas:
+    CheckReport:
+      type: object
+      required: [outcome, summary, endedAt, seq, nodes, tables, rows, differences, skipped, repaired]
+      properties:
+        outcome: {type: string, enum: [equal, different, repaired, incomplete]}
+        summary: {type: string}
+        endedAt: {type: string}
+        seq: {type: string, description: The sequence number at which everything was compared.}
+        nodes: {type: array, items: {type: string}, description: Those that were compared.}
+        tables: {type: integer}
+        rows: {type: integer, format: int64}
+        differences: {type: array, description: The first 100., items: {$ref: "#/components/schemas/CheckDifference"}}
+        skipped:
+          type: array
+          description: The first 100 nodes and objects that could not be compared.
+          items:
+            type: object
+            required: [kind, name, reason]
+            properties: {kind: {type: string}, name: {type: string}, reason: {type: string}}
+        repaired: {type: array, items: {type: string}, description: The nodes that were reseeded.}
+    CheckDifference:
+      type: object
+      required: [kind, name, aspect, seq, majority, minority, rows, moreRows]
+      properties:
+        kind: {type: string, enum: [database, table, view, routine, event, account]}
+        name: {type: string}
+        aspect: {type: string, enum: [existence, definition, rows]}
+        seq: {type: string, description: The sequence number at which it was confirmed.}
+        majority: {type: array, items: {type: string}, description: Empty if there is none.}
+        minority: {type: array, items: {type: string}}
+        rows: {type: array, items: {$ref: "#/components/schemas/CheckRow"}}
+        moreRows: {type: boolean, description: More rows differ than are listed.}
+    CheckRow:
+      type: object
+      required: [key, versions]
+      properties:
+        key: {type: object, additionalProperties: {type: [string, "null"]}}
+        versions:
+          type: array
+          items:
+            type: object
+            required: [node, count, values]
+            properties:
+              node: {type: string}
+              count: {type: integer, format: int64, description: How often the node has this row; 0 if it is missing.}
+              values: {type: object, additionalProperties: {type: [string, "null"]}}

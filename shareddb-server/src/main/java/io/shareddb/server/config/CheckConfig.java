@@ -1,0 +1,24 @@
+package io.shareddb.server.config;
+
+import io.shareddb.api.check.CheckSchedule;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Reads the settings of the self-check. Stateless. */
+public final class CheckConfig {
+    private CheckConfig() {}
+
+    /** As {@code config} has them. They were validated with it. */
+    public static CheckSchedule of(NodeConfig config) {
+        return read(new SettingReader(config.settings()));
+    }
+
+    static CheckSchedule read(SettingReader reader) {
+        return new CheckSchedule(
+                reader.text(Setting.CHECK_INTERVAL).equals("off")
+                        ? Optional.empty()
+                        : Optional.of(
+                                reader.duration(Setting.CHECK_INTERVAL, Duration.ofSeconds(1), Duration.ofDays(365))),
+                reader.flag(Setting.CHECK_REPAIR));
+    }
+}
