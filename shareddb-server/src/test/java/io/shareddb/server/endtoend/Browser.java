@@ -40,6 +40,7 @@ final class Browser implements AutoCloseable {
             "sessions",
             "statements",
             "statements?view=slow",
+            "backups",
             "settings",
             "settings?view=access",
             "settings?view=secrets",

@@ -7,6 +7,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.WaitForSelectorState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -135,6 +136,80 @@ class WebUiIT {
             browser.complaints().forEach(complaint -> problems.add(view + ": " + complaint));
         }
         assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void aMistakeAfterABackupIsPreviewedAndRolledBackOnAllNodes() throws Exception {
+        execute("CREATE TABLE prices (id INT PRIMARY KEY, cents INT)", "INSERT INTO prices VALUES (1, 700), (2, 80)");
+        browser.open(address(0, "backups"));
+        button("Create backup").click();
+        browser.field("Name").fill("before-sale");
+        confirm("Create backup");
+        link("Restore before-sale").waitFor();
+        assertWholeAndAccessible();
+
+        execute("INSERT INTO prices VALUES (3, 9)", "UPDATE prices SET cents = 0");
+        browser.open(address(0, "time-machine?table=shop.prices&kind=update"));
+        browser.page().locator(".transaction-list a").first().click();
+        link("Query before it").click();
+        awaitText("This tab reads the past");
+        browser.run("SELECT SUM(cents) FROM shop.prices");
+        cell("789").waitFor();
+        button("Back to now").click();
+        button("Run").click();
+        cell("0").waitFor();
+
+        browser.page().goBack();
+        link("Roll back to before it").click();
+        awaitText("Nothing has changed yet");
+        assertThat(browser.page().locator("ins").allTextContents()).containsExactlyInAnyOrder("700", "80", "9");
+        assertWholeAndAccessible();
+        assertPricesOnAllEngines("0", "0", "0");
+        button("Roll back …").click();
+        typeNameAndConfirm("Roll back");
+        link("Undo …").waitFor();
+        assertPricesOnAllEngines("700", "80", "9");
+
+        browser.open(address(0, "backups"));
+        button("Delete before-sale").click();
+        typeNameAndConfirm("Delete");
+        awaitText("before-sale was deleted");
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    private static Locator link(String name) {
+        return browser.page()
+                .getByRole(
+                        AriaRole.LINK, new Page.GetByRoleOptions().setName(name).setExact(true));
+    }
+
+    private static void typeNameAndConfirm(String action) {
+        browser.page()
+                .getByLabel("to confirm")
+                .fill(browser.page().locator("dialog label b").innerText());
+        confirm(action);
+    }
+
+    private static void assertWholeAndAccessible() throws IOException {
+        browser.page()
+                .getByRole(AriaRole.DIALOG)
+                .waitFor(new Locator.WaitForOptions().setState(WaitForSelectorState.DETACHED));
+        assertThat(browser.barriers()).isEmpty();
+        browser.resize(Browser.PHONE);
+        assertThat(browser.cutText()).isEmpty();
+        browser.resize(Browser.WIDE);
+    }
+
+    private static void assertPricesOnAllEngines(String... cents) throws Exception {
+        for (int node : Cluster.nodes()) {
+            try (Connection connection = cluster.connectEngine(node);
+                    Statement statement = connection.createStatement()) {
+                cluster.awaitHealthy(HEALED);
+                Poll.until("node " + node + " has the prices " + List.of(cents), HEALED, () -> Engines.column(
+                                statement, "SELECT cents FROM shop.prices ORDER BY id")
+                        .equals(List.of(cents)));
+            }
+        }
     }
 
     @Test

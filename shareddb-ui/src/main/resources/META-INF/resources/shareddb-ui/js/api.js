@@ -31,17 +31,18 @@ function unreachable(error) {
 }
 
 /** Resolves to the JSON body; throws problem details (RFC 9457), or an AbortError when `signal` says so. */
-export async function send({ method, path, body }, signal) {
+export async function send({ method, path, body, file }, signal) {
   const response = await fetch(location.origin + path, {
     method,
     signal,
     headers: {
       Accept: 'application/json',
       ...(body && { 'Content-Type': 'application/json' }),
+      ...(file && { 'Content-Type': 'application/octet-stream' }),
       ...(method !== 'GET' && { 'X-CSRF-Token': csrfToken() }),
       ...(method !== 'GET' && body?.write !== false && { 'Idempotency-Key': randomKey() }),
     },
-    body: body && JSON.stringify(body),
+    body: file ?? (body && JSON.stringify(body)),
   }).catch(unreachable);
   if (response.status === 401 && !path.startsWith('/v1/session')) askForLogin();
   const text = await response.text().catch(unreachable);

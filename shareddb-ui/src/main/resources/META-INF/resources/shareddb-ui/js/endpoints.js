@@ -41,6 +41,7 @@ export const drain = (id) => endpoint('POST', `/v1/nodes/${id}/drain`, { cli: `d
 export const resume = (id) => endpoint('POST', `/v1/nodes/${id}/resume`, { cli: `resume ${id}` });
 export const reseed = (id) => endpoint('POST', `/v1/nodes/${id}/reseed`, { cli: `reseed ${id} --wait` });
 export const events = () => get('/v1/events', 'events');
+export const operation = (id) => get(`/v1/operations/${id}`, `operations ${id}`);
 export const cancelOperation = (id) => endpoint('DELETE', `/v1/operations/${id}`, { cli: `cancel ${id}` });
 
 // History
@@ -56,6 +57,36 @@ export const revertTransaction = (seq, onConflict) =>
     body: { onConflict },
     cli: `undo ${shellQuote(seq)} --on-conflict ${onConflict}`,
   });
+
+// Backups and restores
+const backupPath = (id) => `/v1/backups/${encodeURIComponent(id)}`;
+export const backups = () => get('/v1/backups', 'backup list');
+export const backup = (id) => get(backupPath(id));
+export const createBackup = ({ name }) =>
+  endpoint('POST', '/v1/backups', { body: { name: name || undefined }, cli: `backup create${flags({ name })} --wait` });
+export const verifyBackup = (id) =>
+  endpoint('POST', `${backupPath(id)}/verify`, { cli: `backup verify ${shellQuote(id)} --wait` });
+export const downloadBackup = (id) => get(`${backupPath(id)}/file`);
+export const deleteBackup = (id) => endpoint('DELETE', backupPath(id), { cli: `backup delete ${shellQuote(id)}` });
+export const uploadBackup = (file, database) => ({
+  file,
+  ...endpoint('POST', '/v1/backups/upload', {
+    query: { name: file.name, database },
+    cli: `backup upload ${shellQuote(file.name)}${flags({ database })} --wait`,
+  }),
+});
+export const saveSchedule = ({ at, keep, verify }) =>
+  endpoint('PUT', '/v1/backups/schedule', {
+    body: { at, keep: Number(keep), verify },
+    cli: `backup schedule${flags({ at, keep })} --verify=${verify}`,
+  });
+/** `only`: one database or database.table; empty for all. */
+const restore = (path, at, only, body) =>
+  endpoint('POST', path, { body: { ...body, ...(only && { only: [only] }) }, cli: `restore${flags({ at, only })} --wait` });
+export const restorePreview = (id) => get(`/v1/previews/${encodeURIComponent(id)}`);
+export const restoreBackup = (id, only) => restore(`${backupPath(id)}/restore`, id, only);
+/** `to`: a sequence number or a time. */
+export const rollback = (to, only) => restore('/v1/rollback', to, only, { [/^\d+$/.test(to) ? 'toSeq' : 'toTime']: to });
 
 // Data and queries
 const quoted = (name) => `\`${name.replaceAll('`', '``')}\``;
@@ -132,10 +163,10 @@ export const deleteRow = (db, name, key) => {
     cli: statement(`DELETE FROM ${sqlName(db, name)} WHERE ${joined(where, ' AND ')}`, where),
   });
 };
-export const query = ({ sql, database, parameters = {}, consistency, write, limit }) =>
+export const query = ({ sql, database, parameters = {}, consistency, write, limit, atSeq }) =>
   endpoint('POST', '/v1/query', {
-    body: { sql, database: database || undefined, parameters, consistency, write, limit },
-    cli: `query${flags({ database, consistency, write, limit })}${Object.entries(
+    body: { sql, database: database || undefined, parameters, consistency, write, limit, atSeq },
+    cli: !atSeq && `query${flags({ database, consistency, write, limit })}${Object.entries(
       parameters,
     )
       .map(([name, value]) => parameter(name, value))
@@ -175,11 +206,12 @@ export const createToken = ({ name, scope, days }) =>
 export const revokeToken = (id) => endpoint('DELETE', `/v1/tokens/${id}`, { cli: `token revoke ${id}` });
 
 /** The request as a curl command. The token comes from the environment; secret values never appear. */
-export function curl({ method, path, body }) {
+export function curl({ method, path, body, file }) {
   const lines = [
     `curl${method === 'GET' ? '' : ` -X ${method}`} ${shellQuote(location.origin + path)}`,
     '-H "Authorization: Bearer $SHAREDDB_TOKEN"',
   ];
+  if (file) lines.push(`-H 'Content-Type: application/octet-stream'`, `-T ${shellQuote(file.name)}`);
   if (body)
     lines.push(
       `-H 'Content-Type: application/json'`,

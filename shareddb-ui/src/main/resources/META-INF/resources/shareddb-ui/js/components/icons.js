@@ -30,6 +30,8 @@ const PATHS = {
   plus: 'M8 3v10M3 8h10',
   play: 'M4.5 3v10l8-5z',
   stop: 'M4 4h8v8H4z',
+  backups: 'M2.5 3h11v3h-11zM3.5 6v7h9V6M6.5 9h3',
+  upload: 'M8 10.5v-8M4.5 6 8 2.5 11.5 6M2.5 13.5h11',
   download: 'M8 2.5v8M4.5 7 8 10.5 11.5 7M2.5 13.5h11',
   pause: 'M5.5 3.5v9M10.5 3.5v9',
   table: 'M2.5 3h11v10h-11zM2.5 6.3h11M6.3 6.3V13',

@@ -1,9 +1,10 @@
 // SQL editor. Read-only until writes are allowed; each result names the node and the transaction it was read at.
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from '../preact.js';
-import { send, useApi } from '../api.js';
+import { may, send, useApi } from '../api.js';
 import { Button, copyText, Empty, ErrorMessage, Page, Segmented, Seq, Skeleton, Status } from '../components/common.js';
 import { DataGrid, isNumeric } from '../components/data-grid.js';
 import { notify } from '../components/dialog.js';
+import { Icon } from '../components/icons.js';
 import { parametersOf, SqlEditor, statementAt } from '../components/sql-editor.js';
 import * as endpoints from '../endpoints.js';
 import { download, toCsv, toJson } from '../export.js';
@@ -86,13 +87,13 @@ function Suggestions({ databases, onChoose }) {
 }
 
 /** A link never allows writes, and runs nothing. Parameters stand in it as ":name". */
-const linkTo = ({ sql, database, parameters }) =>
-  href('query', { sql, database,
+const linkTo = ({ sql, database, parameters, at }) =>
+  href('query', { sql, database, at,
     ...Object.fromEntries(parametersOf(sql).map((name) => [`:${name}`, parameters[name]])) });
 
-function tabOf({ sql, database, ...rest }) {
+function tabOf({ sql = '', database, at, ...rest }) {
   const parameters = Object.fromEntries(parametersOf(sql).map((name) => [name, rest[`:${name}`]]));
-  return { id: Date.now(), name: 'From link', sql, database, parameters };
+  return { id: Date.now(), name: sql ? 'From link' : 'Past', sql, database, at, parameters };
 }
 
 const READ_ONLY = { title: 'This statement may change something',
@@ -103,7 +104,7 @@ export default function Query({ query }) {
   const [currentId, setCurrentId] = useState(tabs.at(-1).id);
   const textarea = useRef();
   useLayoutEffect(() => {
-    if (!query.sql) return;
+    if (!query.sql && !query.at) return;
     const linked = tabOf(query);
     const known = tabs.find((one) => linkTo(one) === linkTo(linked));
     if (!known) setTabs([...tabs.filter(({ sql }) => sql), linked]);
@@ -126,7 +127,8 @@ export default function Query({ query }) {
       database: tab.database,
       parameters: Object.fromEntries(names.map((name) => [name, tab.parameters[name] ?? ''])),
       consistency: tab.consistency ?? 'node',
-      write: Boolean(write),
+      write: Boolean(write) && !tab.at,
+      atSeq: tab.at || undefined,
       limit: tab.limit ?? LIMITS[0],
     });
   const request = requestFor(tab.sql);
@@ -137,7 +139,7 @@ export default function Query({ query }) {
     finish({ running: true });
     await send(requestFor(text, write), abort.signal).then(
       (data) => finish({ data, place }),
-      (error) => finish(error.name === 'AbortError' ? undefined : { error, text, place }),
+      (error) => finish(error.name === 'AbortError' ? undefined : { error, text, place, past: tab.at }),
     );
     if (write) databases.reload();
   };
@@ -208,17 +210,27 @@ export default function Query({ query }) {
                 ['node', 'Node'], // not "session": each query has a new one
                 ['strong', 'Strong'],
               ]} onChange=${(consistency) => update({ consistency })} />
+          ${(may('admin') || tab.at) && html`<label class="parameter as-of" title="The number of a transaction">
+            As of
+            <input aria-label="As of transaction" inputmode="numeric" placeholder="now" value=${tab.at ?? ''}
+                onInput=${(event) => update({ at: event.target.value.trim() })} />
+          </label>`}
           <label class="checkbox">
-            <input type="checkbox" checked=${Boolean(tab.write)}
+            <input type="checkbox" checked=${Boolean(tab.write) && !tab.at} disabled=${Boolean(tab.at)}
               onChange=${(event) => update({ write: event.target.checked })} />
             Allow writes
           </label>
         </div>
       </div>
     </div>
+    ${tab.at && html`<div class="message warn" role="status">
+      <${Icon} name="history" />
+      <p>This tab reads the past, as of transaction <${Seq} value=${tab.at} />. The first query may take a while.</p>
+      <${Button} onClick=${() => update({ at: '', write: false })}>Back to now</${Button}>
+    </div>`}
     ${!result && html`<${Suggestions} databases=${tab.sql.trim() ? [] : items} onChoose=${lookInto} />`}
     ${result?.running && html`<div class="panel"><${Skeleton} rows=${8} /></div>`}
-    ${result?.error?.code === 'read-only' ? html`<${ErrorMessage} error=${READ_ONLY}>
+    ${result?.error?.code === 'read-only' && !result.past && !tab.at ? html`<${ErrorMessage} error=${READ_ONLY}>
       <${Button} onClick=${() => execute(result, true)}>Run it as a write</${Button}>
       <pre class="code-block">${shortened(result.text, 1000)}</pre>
     </${ErrorMessage}>` : result?.error && html`<${ErrorMessage} error=${result.error} />`}

@@ -8,6 +8,7 @@ import { confirmAction, notify } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
 import { ALL_TIME, ConflictTable, RowChanges, RowCounts } from '../components/row-changes.js';
 import { Timeline } from '../components/timeline.js';
+import { rollbackLink, RollbackPreview } from '../components/restore-preview.js';
 import * as endpoints from '../endpoints.js';
 import { bytes, clock, dateTime, plural, shortened, visible } from '../format.js';
 import { href, setQuery } from '../router.js';
@@ -119,6 +120,8 @@ function TransactionList({ page: { items, before, complete, missing }, current, 
   `;
 }
 
+const previous = (seq) => String(BigInt(seq) - 1n);
+
 function TransactionDetail({ seq, query, reload }) {
   const api = useApi(endpoints.transaction(seq));
   const [state, setState] = useState({}); // { busy } | { error }
@@ -136,9 +139,15 @@ function TransactionDetail({ seq, query, reload }) {
         ${data.statement && html`<pre class="code-block">${visible(data.statement)}</pre>`}
         ${data.origin?.statements.length > 0 && html`<pre class="code-block">${
           data.origin.statements.map((text) => visible(text)).join(';\n')}</pre>`}
-        ${data.changes.length > 0 && html`<div class="actions">
-          <${Button} icon="revert" disabled=${state.busy} onClick=${ask}>Revert …</${Button}>
-        </div>`}
+        <div class="actions">
+          ${data.changes.length > 0 && html`<${Button} icon="revert" disabled=${state.busy} onClick=${ask}>
+            Revert …
+          </${Button}>`}
+          ${may('admin') && html`
+            <a class="button" href=${rollbackLink(previous(data.seq))}>Roll back to before it</a>
+            <a class="button" href=${href('query', { at: previous(data.seq) })}>Query before it</a>
+          `}
+        </div>
         ${state.error && html`<${ErrorMessage} error=${state.error} />`}
         ${data.changes.length > 0 && html`<${RowChanges} changes=${data.changes} total=${data.rows} />`}
         <${Facts} items=${[
@@ -184,6 +193,7 @@ function History({ path: [current], query }) {
 }
 
 export default function TimeMachine(view) {
+  if (view.path[0] === 'rollback') return html`<${RollbackPreview} ...${view} />`;
   if (may('operate')) return html`<${History} ...${view} />`;
   return html`<${Page} title="Time machine"><${NotAllowed} what="see the history of all tables" /></${Page}>`;
 }

@@ -1,0 +1,141 @@
+// What a rollback or the restore of a backup would change, the button that does it, and the way to undo it.
+import { html, useEffect, useState, useStore } from '../preact.js';
+import { live, send, useApi } from '../api.js';
+import * as endpoints from '../endpoints.js';
+import { duration, plural, visible } from '../format.js';
+import { href, setQuery } from '../router.js';
+import { Button, Empty, ErrorMessage, Page, Panel, Seq, Skeleton, Status, Table, Time } from './common.js';
+import { confirmAction, OperationProgress } from './dialog.js';
+import { RowChanges, RowCounts } from './row-changes.js';
+
+const POLL_MILLIS = 500;
+const ACTIONS = { patch: 'Rows change', reload: 'Is replaced', create: 'Is created', drop: 'Is dropped' };
+
+export const rollbackLink = (to, only) => href(['time-machine', 'rollback'], { to, only });
+
+/** A slow preview is an operation. It is cancelled when nobody waits for it any more. */
+async function fetchPreview(request, signal, onProgress) {
+  const answer = await send(endpoints.dryRun(request));
+  let { operation } = answer;
+  if (!operation) return answer;
+  while (operation.state === 'running' && !signal.aborted) {
+    onProgress(operation);
+    await new Promise((resolve) => setTimeout(resolve, POLL_MILLIS));
+    operation = await send(endpoints.operation(operation.id));
+  }
+  if (operation.state === 'done') return send(endpoints.restorePreview(operation.result.id)); // with its rows
+  if (operation.cancellable) await send(endpoints.cancelOperation(operation.id));
+  throw operation.problem ?? { title: 'The preview was cancelled' };
+}
+
+function ScopeChoice({ only }) {
+  const { data } = useApi(endpoints.databases());
+  const names = data?.items.flatMap((db) => [db.name, ...db.tables.map(({ name }) => `${db.name}.${name}`)]) ?? [];
+  return html`<select class="restore-scope" aria-label="What to restore" value=${only}
+      onChange=${(event) => setQuery({ only: event.target.value })}>
+    ${[...new Set(['', ...names, only])].map((name) => html`<option key=${name} value=${name}>
+      ${name ? `Only ${name}` : 'All databases'}
+    </option>`)}
+  </select>`;
+}
+
+function Changes({ tables, definitions, only }) {
+  if (tables.length + definitions.length === 0) {
+    return html`<${Empty} title="Nothing would change">The data are in that state already.</${Empty}>`;
+  }
+  return html`<${Table} label="Affected tables" columns=${[['Table'], ['Changes'], ['', 'row-actions']]}>
+    ${tables.map((table) => html`<tr key=${table.name}>
+      <th scope="row" class="long-name">${visible(table.name)}</th>
+      <td>${ACTIONS[table.action]} <${RowCounts} ...${table} /></td>
+      <td class="row-actions">
+        ${only !== table.name && html`<${Button} label=${`Only this: ${table.name}`}
+            onClick=${() => setQuery({ only: table.name })}>Only this</${Button}>`}
+      </td>
+    </tr>`)}
+    ${definitions.map((text) => html`<tr key=${text}><td colspan="3" class="long-name">${visible(text)}</td></tr>`)}
+  </${Table}>`;
+}
+
+function Examples({ tables }) {
+  const kindOf = ({ before, after }) => (before ? (after ? 'update' : 'delete') : 'insert');
+  const changes = tables.flatMap(({ name, columns, examples }) =>
+    examples.map((row) => ({ ...row, table: name, columns, kind: kindOf(row) })));
+  const total = tables.reduce((sum, { inserted, updated, deleted }) => sum + inserted + updated + deleted, 0);
+  return changes.length > 0 && html`<${Panel} title="Rows, now and afterwards">
+    <${RowChanges} changes=${changes} total=${total} />
+  </${Panel}>`;
+}
+
+function Outcome({ result: { seq, undoSeq }, only }) {
+  return html`<div class="panel" role="status">
+    <${Empty} title="The data are restored"
+        action=${html`<a class="button" href=${rollbackLink(undoSeq, only)}>Undo …</a>`}>
+      The last transaction of this step is <${Seq} value=${seq} />. The state before it is still in the history.
+    </${Empty}>
+  </div>`;
+}
+
+function Preview({ title, action, request, only }) {
+  const [attempt, setAttempt] = useState(0);
+  const [{ operation, preview, error, result }, setState] = useState({});
+  const { cluster } = useStore(live);
+  useEffect(() => {
+    const abort = new AbortController();
+    setState({});
+    fetchPreview(request, abort.signal, (running) => setState({ operation: running }))
+      .then((data) => setState({ preview: data }), (failure) => setState({ error: failure }));
+    return () => abort.abort();
+  }, [attempt]);
+  if (result) return html`<${Outcome} result=${result} only=${only} />`;
+  if (error) return html`<${ErrorMessage} error=${error} retry=${() => setAttempt(attempt + 1)} />`;
+  if (!preview) return html`<div class="panel">
+    ${operation && html`<${OperationProgress} operation=${operation} />`}<${Skeleton} rows=${6} />
+  </div>`;
+
+  const { allowed, checks, tables, definitions, toSeq, toAt, transactions, seconds } = preview;
+  const ask = () =>
+    confirmAction({
+      title,
+      action,
+      kind: 'danger',
+      typeToConfirm: cluster.name,
+      request,
+      text: `This changes ${only ? visible(only) : 'all databases'} on every node. `
+        + 'It also takes back what was written since the preview.',
+      onDone: (done) => setState({ result: done }),
+    });
+  return html`
+    <p class="restore-summary" role="status">
+      ${toSeq && html`The state at transaction <${Seq} value=${toSeq} />${toAt && html` (<${Time} at=${toAt} />)`}${
+        typeof transactions === 'number' && `, ${plural(transactions, 'transaction')} ago`}. `}
+      Applying it takes about ${duration(Math.max(1, seconds) * 1000)}. Nothing has changed yet.
+    </p>
+    <div class="columns main-side">
+      <${Panel} title="What would change" flush><${Changes} ...${preview} only=${only} /></${Panel}>
+      <${Panel} title="Checks">
+        <ul class="checks">
+          ${checks.map(({ level, text }) => html`<li key=${text}><${Status} level=${level}>${text}</${Status}></li>`)}
+        </ul>
+        <div class="actions">
+          <${Button} kind="danger" icon="history" onClick=${ask}
+              disabled=${!allowed || !cluster || tables.length + definitions.length === 0}>${action} …</${Button}>
+          ${toSeq && html`<a class="button" href=${href('query', { at: toSeq })}>Query that state</a>`}
+        </div>
+      </${Panel}>
+    </div>
+    <${Examples} tables=${tables} />
+  `;
+}
+
+/** A whole page. `request` does the restore, and `action` names it. */
+export function RestorePreview({ title, action, back, request, only = '' }) {
+  return html`<${Page} title=${title} back=${back} request=${endpoints.dryRun(request)}
+      actions=${html`<${ScopeChoice} only=${only} />`}>
+    <${Preview} key=${JSON.stringify(request)} title=${title} action=${action} request=${request} only=${only} />
+  </${Page}>`;
+}
+
+export function RollbackPreview({ query: { to = '', only } }) {
+  return html`<${RestorePreview} title=${`Roll back to ${/^\d+$/.test(to) ? 'transaction ' : ''}${to}`} action="Roll back"
+      back=${[href('time-machine'), 'Time machine']} request=${endpoints.rollback(to, only)} only=${only} />`;
+}
