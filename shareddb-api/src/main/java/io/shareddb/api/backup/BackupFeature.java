@@ -69,7 +69,7 @@ public final class BackupFeature implements AutoCloseable {
                 host,
                 new BackupCatalog(directory, host.settings().bucket().map(S3Store::new), nodes, monitor::name),
                 monitor);
-        states = new PastStates(host);
+        states = new PastStates(timeline);
         cache = new PastStateCache(states);
         Backups backups = new Backups(timeline, states);
         Restores restores = new Restores(timeline, cache, backups);

@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.sql.SQLException;
 
-/** What backups need of their node. Thread-safe. What the node cannot give now ends with a {@link ProblemException}. */
+/** What backups need of their node. Thread-safe. What the node cannot give now ends with a problem. */
 public interface BackupHost {
     BackupSettings settings();
 

@@ -21,22 +21,38 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Builds states of the past, in a bounded number of scratch engines. Thread-safe; blocks. */
 final class PastStates implements AutoCloseable {
     static final int MAX_ENGINES = 5;
 
+    private static final Logger log = LoggerFactory.getLogger(PastStates.class);
+
+    private final Timeline timeline;
     private final BackupHost host;
     private final Semaphore free = new Semaphore(MAX_ENGINES);
     private final Set<ScratchEngine> running = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    PastStates(BackupHost host) {
-        this.host = host;
+    PastStates(Timeline timeline) {
+        this.timeline = timeline;
+        this.host = timeline.host();
     }
 
     /** A writable state, for the caller alone. */
     PastState build(RestorePoint point, Job job) throws IOException, InterruptedException {
+        try {
+            return buildOnce(point, job);
+        } catch (DumpException e) {
+            RestorePoint other = timeline.withOlderBase(point).orElseThrow(() -> e);
+            log.warn("{} is built without a backup that cannot be loaded: {}", point.label(), e.getMessage());
+            return build(other, job);
+        }
+    }
+
+    private PastState buildOnce(RestorePoint point, Job job) throws IOException, InterruptedException {
         if (!point.canBeBuilt()) {
             throw Timeline.notCovered("no backup was found from which the log leads to " + point.label());
         }

@@ -2,6 +2,7 @@ package io.shareddb.api.backup;
 
 import io.shareddb.api.backup.store.Backup;
 import io.shareddb.api.endpoint.Preview;
+import io.shareddb.api.http.ProblemException;
 import io.shareddb.replication.restore.LogRollback;
 import io.shareddb.replication.restore.NotInvertibleException;
 import io.shareddb.replication.restore.Restore;
@@ -180,7 +181,7 @@ final class Restores {
         try {
             recover();
             if (!canBeUndone()) {
-                backups.create(new Backups.Order("before-restore", Backup.Kind.manual, by), false, job);
+                backups.create(new Backups.Order("before-restore", Backup.Kind.manual, by), hasScratchProgram(), job);
             }
             Optional<RestoreResult> quick = fromLog(point, only, job, rollback -> rollback.apply(job::commit));
             RestoreResult result = quick.isPresent() ? quick.get() : fromScratchEngine(point, only, job);
@@ -227,6 +228,15 @@ final class Restores {
             } finally {
                 restoring.unlock();
             }
+        }
+    }
+
+    private boolean hasScratchProgram() {
+        try {
+            var unused = host.scratchProgram();
+            return true;
+        } catch (ProblemException e) {
+            return false;
         }
     }
 

@@ -82,9 +82,26 @@ record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) 
     }
 
     private RestorePoint atSeq(long seq) throws InterruptedException {
+        return atSeq(seq, Instant.MAX);
+    }
+
+    /** Another way to the same state, from an older backup or from the beginning. */
+    Optional<RestorePoint> withOlderBase(RestorePoint point) throws InterruptedException {
+        if (point.replay().isEmpty() || point.base().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(atSeq(
+                        point.seq().orElseThrow(), point.base().get().backup().time()))
+                .filter(RestorePoint::canBeBuilt);
+    }
+
+    private RestorePoint atSeq(long seq, Instant baseBefore) throws InterruptedException {
         BackupCatalog.Listing listing = catalog.list();
         for (StoredBackup base : bases(listing)) {
             Backup backup = base.backup();
+            if (!backup.time().isBefore(baseBefore)) {
+                continue;
+            }
             if (seqOf(backup) == seq && seq < host.archive().firstSeq()) {
                 return of(base);
             }

@@ -137,6 +137,9 @@ public final class HistoryEndpoints implements EndpointGroup {
     private static HistoryFilter filter(Request request) {
         Optional<String> table = request.query("table");
         Optional<String> key = request.query("key");
+        if (table.filter(name -> !name.contains(".")).isPresent()) {
+            throw new ProblemException(Problem.badRequest("table: " + table.get() + " (expected: database.table)"));
+        }
         if (key.isPresent() && table.isEmpty()) {
             throw new ProblemException(Problem.badRequest("key (expected: together with a table)"));
         }

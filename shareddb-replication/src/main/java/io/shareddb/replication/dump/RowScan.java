@@ -21,7 +21,7 @@ public final class RowScan implements AutoCloseable {
 
     private final TableName table;
     private final Workspace workspace;
-    private final BulkConnection.@Nullable Cursor cursor; // null if all columns are generated
+    private final BulkConnection.@Nullable Cursor cursor; // null if there is nothing to read
     private final Row row;
     private final CRC32 low = new CRC32();
     private final CRC32C high = new CRC32C();
@@ -36,7 +36,7 @@ public final class RowScan implements AutoCloseable {
     public RowScan(BulkConnection connection, TableCopy copy, Workspace workspace) throws IOException {
         this.table = copy.table();
         this.workspace = workspace;
-        this.cursor = copy.columns().names().isEmpty() ? null : connection.query(copy.query());
+        this.cursor = copy.hasValues() ? connection.query(copy.query()) : null;
         this.row = new Row(copy.columns(), workspace.spool());
     }
 

@@ -6,6 +6,7 @@ import io.shareddb.replication.engine.sql.AdminSession;
 import io.shareddb.replication.engine.sql.Columns;
 import io.shareddb.replication.engine.sql.Content;
 import io.shareddb.replication.engine.sql.Quoting;
+import io.shareddb.replication.engine.sql.ShownDefinition;
 import io.shareddb.replication.engine.sql.TableCopy;
 import io.shareddb.replication.engine.sql.TableName;
 import io.shareddb.replication.snapshot.TableSize;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,9 @@ public final class Schema {
 
     /** A view refers to a column, table, database or function that is gone. */
     private static final Set<Integer> INVALID_VIEW = Set.of(1049, 1054, 1146, 1305, 1356);
+
+    /** A copy of a table must not use the files of the original. */
+    private static final Pattern DIRECTORY = Pattern.compile(" (DATA|INDEX) DIRECTORY ?= ?'/[^']*'");
 
     private final Map<String, SchemaObject> objects = new LinkedHashMap<>();
     private final Map<String, TableCopy> tables = new LinkedHashMap<>();
@@ -189,13 +194,15 @@ public final class Schema {
     private static SchemaObject show(AdminSession session, Kind kind, String database, String name, String table) {
         String id = new SchemaObject(kind, database, name, table, "", "").id();
         Map<String, @Nullable String> shown = session.row("SHOW CREATE " + id).orElseThrow();
-        String column =
+        String sql =
                 switch (kind) {
-                    case TRIGGER -> "sql original statement";
-                    case SEQUENCE -> "create table";
-                    default -> "create " + kind.keyword().toLowerCase(Locale.ROOT);
+                    case TABLE ->
+                        DIRECTORY.matcher(ShownDefinition.of(session, id)).replaceAll("");
+                    case VIEW, SEQUENCE -> ShownDefinition.of(session, id);
+                    case TRIGGER -> AdminSession.text(shown, "sql original statement");
+                    default ->
+                        AdminSession.text(shown, "create " + kind.keyword().toLowerCase(Locale.ROOT));
                 };
-        String sql = AdminSession.text(shown, column);
         return new SchemaObject(kind, database, name, table, settings(shown, sql), sql);
     }
 

@@ -19,11 +19,13 @@ public final class Restore {
     private final RestoreScope scope;
     private final Workspace workspace;
     private final Schema sourceSchema;
+    private final List<Account> accounts;
 
     public Restore(RestoreTarget target, ScratchEngine source, RestoreScope scope, Workspace workspace) {
         this.target = target;
         this.source = source.access();
         this.scope = scope;
+        this.accounts = Account.all(target.engine().administration());
         this.workspace = workspace;
         this.sourceSchema = Schema.read(this.source.administration(), scope::hasDatabase);
     }
@@ -87,16 +89,20 @@ public final class Restore {
     }
 
     private RestoreChecks checks(RestorePlan plan) {
-        return RestoreChecks.of(
-                plan,
-                plan.created().stream().map(this::adapt).toList(),
-                Account.all(target.engine().administration()),
-                target.policy());
+        return RestoreChecks.of(plan, plan.created().stream().map(this::adapt).toList(), accounts, target.policy());
     }
 
     private SchemaObject adapt(SchemaObject object) {
-        SchemaObject owned = object.withSql(object.sql()
-                .replace(DumpLoader.defaultDefiner().quoted(), target.owner().quoted()));
+        SchemaObject owned = Account.definerOf(object.sql())
+                .filter(definer -> !scope.exact() && !accounts.contains(definer))
+                .map(definer -> object.withSql(object.sql()
+                        .replace(definer.quoted(), substitute(definer).quoted())))
+                .orElse(object);
         return owned.hasUnknownState() ? owned.withState(false) : owned;
+    }
+
+    /** Dumps mostly name {@code root@localhost}; creating that account would shadow {@code root@%} for local clients. */
+    private Account substitute(Account missing) {
+        return missing.equals(DumpLoader.defaultDefiner()) ? target.owner() : new Account(missing.user(), "%");
     }
 }

@@ -5,6 +5,7 @@ import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.replication.engine.sql.AdminSession;
+import io.shareddb.replication.engine.sql.Sessions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -23,12 +24,15 @@ import org.slf4j.LoggerFactory;
  * leader has them. A step is deleted after it was executed, so only the first one can be executed twice. One thread.
  *
  * @param session on the cluster, without autocommit
+ * @param engine the leader's
  */
-record RestoreJournal(BulkConnection session) {
+record RestoreJournal(BulkConnection session, EngineAccess engine) {
     static final String DATABASE = "shareddb";
     static final String TABLE = DATABASE + ".restore_steps";
 
     private static final Logger log = LoggerFactory.getLogger(RestoreJournal.class);
+    private static final int PATIENCE_SECONDS = 15;
+    private static final int LOCK_WAIT_TIMEOUT = 1205;
     private static final Set<Integer> MISSING = Set.of(1049, 1146);
 
     /** A full disk, a shutdown, a lost leader, a lock, a killed statement: the step is tried again later. */
@@ -51,7 +55,7 @@ record RestoreJournal(BulkConnection session) {
         }
     }
 
-    void createUnlessIn(EngineAccess engine) throws IOException {
+    void create() throws IOException {
         if (count(engine) < 0) {
             session.execute("CREATE DATABASE IF NOT EXISTS " + DATABASE);
             session.execute("CREATE TABLE IF NOT EXISTS " + TABLE + " (number BIGINT AUTO_INCREMENT PRIMARY KEY,"
@@ -88,10 +92,11 @@ record RestoreJournal(BulkConnection session) {
     List<String> execute(boolean resumed) throws IOException {
         List<String> failures = new ArrayList<>();
         boolean repeated = resumed;
+        session.execute("SET lock_wait_timeout=" + PATIENCE_SECONDS);
         for (List<@Nullable String> row : session.rows("SELECT * FROM " + TABLE + " ORDER BY number FOR UPDATE")) {
             try {
-                new RestoreStep(String.valueOf(row.get(1)), String.valueOf(row.get(2)), String.valueOf(row.get(3)))
-                        .execute(session);
+                insist(new RestoreStep(
+                        String.valueOf(row.get(1)), String.valueOf(row.get(2)), String.valueOf(row.get(3))));
             } catch (EngineException e) {
                 if (isTransient(e)) {
                     throw e;
@@ -107,6 +112,22 @@ record RestoreJournal(BulkConnection session) {
         }
         session.execute("COMMIT");
         return failures;
+    }
+
+    /** Nobody can write until the steps are done, so an idle reader must not hold one up. Engines do not tell who does. */
+    private void insist(RestoreStep step) throws IOException {
+        try {
+            step.execute(session);
+        } catch (EngineException e) {
+            if (e.errorCode() != LOCK_WAIT_TIMEOUT) {
+                throw e;
+            }
+            log.warn("a client holds up a restore, so the connections of clients to the engine are ended");
+            try (AdminSession direct = AdminSession.open(engine.administration(), Engine.SILENCE)) {
+                Sessions.end(direct, Sessions.CLIENTS);
+            }
+            step.execute(session);
+        }
     }
 
     private static boolean isTransient(EngineException e) {

@@ -195,6 +195,10 @@ final class RestorePlan {
                 .toList();
     }
 
+    boolean isStaged(SchemaObject object) {
+        return object.kind() == Kind.TABLE && source.rows(object).table().storesRows();
+    }
+
     /** The live triggers that would fire for restored rows. */
     List<SchemaObject> triggersInTheWay() {
         return affectedTables().stream()
@@ -223,7 +227,7 @@ final class RestorePlan {
                 new ArrayList<>(dropped().stream().map(RestoreStep::drop).toList());
         Collections.reverse(steps);
         for (SchemaObject object : created()) {
-            if (object.kind() == Kind.TABLE) {
+            if (isStaged(object)) {
                 steps.add(staging.rename(object));
             } else if (object.kind() == Kind.DATABASE && live.find(object).isPresent()) {
                 steps.add(RestoreStep.of(object.sql().replaceFirst("CREATE", "ALTER")));

@@ -40,7 +40,7 @@ public record RestoreTarget(
     public List<String> recover() throws IOException {
         try (BulkConnection session = openMain()) {
             List<String> failures =
-                    RestoreJournal.hasSteps(engine) ? new RestoreJournal(session).execute(true) : List.of();
+                    RestoreJournal.hasSteps(engine) ? new RestoreJournal(session, engine).execute(true) : List.of();
             fence.unfinished(false);
             return failures;
         }

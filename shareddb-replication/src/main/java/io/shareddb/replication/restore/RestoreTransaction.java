@@ -60,13 +60,13 @@ final class RestoreTransaction {
 
     /** Before {@link #lock}, if a definition may change. */
     RestoreJournal beginJournal() throws IOException {
-        journal().createUnlessIn(target.engine());
+        journal().create();
         journaled = true;
         return journal();
     }
 
     private RestoreJournal journal() {
-        return new RestoreJournal(session());
+        return new RestoreJournal(session(), target.engine());
     }
 
     void closeFence() {

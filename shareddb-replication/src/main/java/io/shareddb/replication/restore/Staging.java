@@ -47,7 +47,7 @@ final class Staging {
     /** Copies the tables that {@code plan} creates, unless they are copied already. */
     void stage(RestorePlan plan) throws IOException {
         for (SchemaObject table : plan.created(Kind.TABLE)) {
-            if (created.add(table.id())) {
+            if (plan.isStaged(table) && created.add(table.id())) {
                 createSequences(table, plan);
                 copy(table, plan.source().rows(table));
             }

@@ -29,6 +29,7 @@ public final class DumpLoader {
     private static final int MAX_DEFINITION_BYTES = 2 << 20;
     private static final int MAX_LINES_TOLD = 10;
     private static final int NO_DATABASE = 1046;
+    private static final int UNKNOWN_COLUMN = 1054;
     private static final int SYNTAX = 1064;
 
     /** A full disk, a lack of memory, a killed statement: the dump is not at fault. */
@@ -72,15 +73,27 @@ public final class DumpLoader {
                                         script.backslashEscapes(!ok.status().has(StatusFlag.NO_BACKSLASH_ESCAPES)));
                     }
                 } catch (EngineException e) {
-                    throw failure(e, script.line());
+                    if (!trusted
+                            || e.errorCode() != UNKNOWN_COLUMN
+                            || !statement.head(HEAD_BYTES).matches("(?is)CREATE.* TRIGGER .*")) {
+                        throw failure(e, script.line());
+                    }
+                    passOver(script.line()); // the trigger has outlived a column, and was broken in the cluster too
                 }
             }
             connection.execute("COMMIT");
         }
         return passedOver == 0
                 ? Optional.empty()
-                : Optional.of(passedOver + " statements about accounts, settings or system tables were passed over,"
-                        + " the first of them on the lines " + passedOverLines + ".");
+                : Optional.of(passedOver
+                        + (trusted ? " invalid triggers" : " statements about accounts, settings or system tables")
+                        + " were passed over," + " the first of them on the lines " + passedOverLines + ".");
+    }
+
+    private void passOver(long line) {
+        if (passedOver++ < MAX_LINES_TOLD) {
+            passedOverLines.add(line);
+        }
     }
 
     private BulkConnection connect() throws IOException {
@@ -108,9 +121,7 @@ public final class DumpLoader {
         }
         inSystem = !trusted && DumpRules.inSystem(head, inSystem);
         if (!trusted && DumpRules.passesOver(head, inSystem)) {
-            if (passedOver++ < MAX_LINES_TOLD) {
-                passedOverLines.add(line);
-            }
+            passOver(line);
             return false;
         }
         Optional<String> refusal = statement.size() > MAX_DEFINITION_BYTES

@@ -48,6 +48,7 @@ public final class ScratchEngine implements AutoCloseable {
             "--innodb-flush-log-at-trx-commit=0",
             "--innodb-strict-mode=0",
             "--local-infile=0",
+            "--loose-skip-symbolic-links",
             "--max-allowed-packet=1G",
             "--skip-automatic-sp-privileges",
             "--replicate-wild-ignore-table=mysql.%"); // which also skips statements about accounts

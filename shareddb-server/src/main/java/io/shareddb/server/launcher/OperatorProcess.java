@@ -47,6 +47,9 @@ final class OperatorProcess {
                         node.layout().operatorLog().toFile()));
         Map<String, String> environment = builder.environment();
         for (Setting setting : Setting.values()) {
+            if (setting.name().startsWith("BACKUP_")) { // keys do not belong on a command line
+                continue;
+            }
             environment.remove(setting.name());
             environment.remove(Setting.PREFIX + setting.name());
         }

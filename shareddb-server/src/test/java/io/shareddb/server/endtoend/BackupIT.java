@@ -195,6 +195,40 @@ class BackupIT {
     }
 
     @Test
+    void oddTablesSpoilNoBackupAndObstaclesAreFoundBeforehand() throws Exception {
+        createNumbers("odd");
+        execute(
+                "CREATE TABLE plain (id INT, b VARBINARY(4) DEFAULT 0xff00275c) ENGINE=MyISAM",
+                "INSERT INTO plain (id) VALUES (1)",
+                "CREATE TABLE merged (id INT, b VARBINARY(4)) ENGINE=MERGE UNION=(plain) INSERT_METHOD=LAST",
+                "CREATE TABLE child (id INT PRIMARY KEY, CONSTRAINT link FOREIGN KEY (id) REFERENCES t (id))",
+                "CREATE TRIGGER stale BEFORE UPDATE ON t FOR EACH ROW SET NEW.n = 1",
+                "ALTER TABLE t DROP n");
+        JsonNode backup = backups.run("/v1/backups", "");
+        execute("DELETE FROM t");
+        assertThat(backups.preview(
+                                "/v1/rollback",
+                                BackupClient.rollback(backup.path("seq").asText(), "odd"))
+                        .toString())
+                .contains("\"allowed\":false", "no column `n`");
+
+        execute("RENAME TABLE child TO former", "DROP TABLE merged, plain");
+        String restore = BackupClient.path(backup) + "/restore";
+        assertThat(backups.preview(restore, "{'only':['odd.child']}").toString())
+                .contains("\"allowed\":false", "foreign key `link`");
+        execute("CREATE VIEW held AS SELECT 1");
+        try (Connection reader = cluster.connect(cluster.leader(), "odd");
+                Statement idle = reader.createStatement()) {
+            idle.execute("BEGIN");
+            idle.execute("SELECT * FROM held"); // and never ends its transaction
+            backups.run(restore, "{'only':['odd']}");
+        }
+        execute("INSERT INTO plain (id) VALUES (2)");
+        assertThat(value("SELECT GROUP_CONCAT(HEX(b)) FROM merged")).isEqualTo("FF00275C,FF00275C");
+        execute("DROP DATABASE odd");
+    }
+
+    @Test
     void thePastIsQueriedAndBranchedWithoutTouchingTheCluster() throws Exception {
         createNumbers("past");
         String seq = seq();
@@ -231,7 +265,7 @@ class BackupIT {
             /*!40000 SET GLOBAL max_connections = 1 */;
             CREATE TABLE fresh (id INT PRIMARY KEY);
             INSERT INTO fresh VALUES (1);
-            CREATE VIEW seen AS SELECT * FROM fresh;
+            CREATE VIEW seen AS SELECT * FROM fresh; CREATE DEFINER=root@localhost VIEW local AS SELECT 1;
             USE `mysql`;
             DROP TABLE db;
             """
@@ -245,7 +279,7 @@ class BackupIT {
         assertThat(backups.api().get("/listbackups").text()).contains(file);
 
         backups.run("/executebackup", "{'filename':'" + file + "'}");
-        assertThat(value("SELECT COUNT(*) FROM seen, t")).isEqualTo("1000");
+        assertThat(value("SELECT COUNT(*) FROM seen, local, t")).isEqualTo("1000");
         assertThat(value("SELECT COUNT(*) FROM mysql.user WHERE user = 'intruder'"))
                 .isEqualTo("0");
         backups.api().send("POST", "/deletebackup", "{'filename':'old.sql'}");
@@ -267,16 +301,16 @@ class BackupIT {
     }
 
     @Test
-    void aDamagedBackupFailsItsVerificationAndIsNoBaseAnyMore() throws Exception {
+    void aDamagedBackupIsPassedOverAndFailsItsVerification() throws Exception {
         createNumbers("damaged");
         JsonNode backup = backups.run("/v1/backups", "{'node':'node1'}");
         Path file = cluster.layout(0).dumps().resolve(backup.path("file").asText());
         Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 300));
         execute("DROP TABLE t");
+        backups.rollBack(backup.path("seq").asText(), "damaged");
 
         assertThat(backups.failure(backups.api().send("POST", BackupClient.path(backup) + "/verify", "")))
                 .contains("truncated");
-        backups.rollBack(backup.path("seq").asText(), "damaged");
         assertThat(value("SELECT COUNT(*) FROM t")).isEqualTo("1000");
     }
 

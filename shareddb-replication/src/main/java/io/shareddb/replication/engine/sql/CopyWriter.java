@@ -55,7 +55,7 @@ public final class CopyWriter implements CopyTarget {
     @Override
     public void rows(BulkConnection by, TableCopy copied) throws IOException {
         Columns columns = copied.columns();
-        if (columns.names().isEmpty()) {
+        if (!copied.hasValues()) {
             return;
         }
         TableName table = copied.table();
@@ -86,8 +86,9 @@ public final class CopyWriter implements CopyTarget {
 
     /** {@code CREATE TABLE}. */
     public static SnapshotFrame table(AdminSession session, TableName table) {
-        Map<String, @Nullable String> row = one(session, "SHOW CREATE TABLE " + table.quoted());
-        return plain(Kind.TABLE, table.quoted(), table.database(), AdminSession.text(row, "create table"));
+
+        return plain(
+                Kind.TABLE, table.quoted(), table.database(), ShownDefinition.of(session, "TABLE " + table.quoted()));
     }
 
     /** {@code CREATE VIEW}. */
@@ -100,7 +101,7 @@ public final class CopyWriter implements CopyTarget {
                 "",
                 AdminSession.text(row, "character_set_client"),
                 AdminSession.text(row, "collation_connection"),
-                AdminSession.text(row, "create view"));
+                ShownDefinition.of(session, "VIEW " + view.quoted()));
     }
 
     /** {@code CREATE TRIGGER} for each, in the order in which they fire. */

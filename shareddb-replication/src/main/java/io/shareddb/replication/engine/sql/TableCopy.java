@@ -13,4 +13,9 @@ public record TableCopy(TableName table, TableSize size, Columns columns, String
     public String query() {
         return "SELECT " + String.join(", ", columns.expressions()) + " FROM " + table.quoted() + rest;
     }
+
+    /** Whether there is anything to copy. */
+    public boolean hasValues() {
+        return table.storesRows() && !columns.names().isEmpty();
+    }
 }

@@ -21,4 +21,9 @@ public record TableName(String database, String name, String type, String engine
     public boolean versioned() {
         return type.equals("SYSTEM VERSIONED");
     }
+
+    /** False for a table that shows the rows of others. */
+    public boolean storesRows() {
+        return !engine.matches("(?i)MRG_MyISAM|FEDERATED|SPIDER");
+    }
 }

@@ -49,7 +49,7 @@ final class BranchCommand extends ClusterCommand {
             throw new CommandException(ExitCodes.USAGE, "--for: " + life + " (expected: as in 30m, 2h or 7d)");
         }
         Map<String, Object> body = new HashMap<>();
-        body.put("at", at);
+        body.put("at", at == null ? null : Figures.withZone(at));
         body.put(
                 "seconds",
                 Duration.parse((life.endsWith("d") ? "P" : "PT") + life).toSeconds());

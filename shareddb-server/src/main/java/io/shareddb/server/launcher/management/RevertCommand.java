@@ -39,6 +39,9 @@ final class RevertCommand extends ChangeCommand {
             })
     private OnConflict onConflict = OnConflict.refuse;
 
+    @Option(names = "--yes", description = "Accepted as by restore; an undo never asks.")
+    private boolean unusedYes;
+
     @Override
     ApiRequest request() {
         return ApiRequest.change(

@@ -3,8 +3,10 @@ package io.shareddb.server.launcher.terminal;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.Locale;
 
 /** Values of the API as people read them. Stateless. */
@@ -57,5 +59,17 @@ public final class Figures {
     /** {@code yes} or {@code no}. */
     public static String yes(JsonNode value) {
         return value.asBoolean() ? "yes" : "no";
+    }
+
+    /** A time as {@link #time} prints it, in ISO 8601; any other text as it is. */
+    public static String withZone(String text) {
+        try {
+            return LocalDateTime.parse(text, TIME)
+                    .atZone(ZoneId.systemDefault())
+                    .toInstant()
+                    .toString();
+        } catch (DateTimeParseException e) {
+            return text;
+        }
     }
 }
