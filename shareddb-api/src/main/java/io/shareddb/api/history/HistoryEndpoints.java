@@ -163,7 +163,7 @@ public final class HistoryEndpoints implements EndpointGroup {
         }
         Set<String> missing = new TreeSet<>();
         TransactionHistory.Selection selection = request.query("account")
-                .map(account -> origins.madeBy(account, missing))
+                .map(account -> origins.madeBy(account.replaceFirst("@(%|[\\d.]+)$", ""), missing))
                 .orElse(seq -> seq);
         HistoryPage page = known.newest(
                 filter, selection, before, period.from().toEpochMilli(), request.query("limit", 50, 1, 1000));

@@ -38,6 +38,12 @@ public final class Schema {
     /** A copy of a table must not use the files of the original. */
     private static final Pattern DIRECTORY = Pattern.compile(" (DATA|INDEX) DIRECTORY ?= ?'/[^']*'");
 
+    /** A restore holds three schemas at once. */
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+    private static final int OBJECT_BYTES = 500;
+
+    private long bytes;
     private final Map<String, SchemaObject> objects = new LinkedHashMap<>();
     private final Map<String, TableCopy> tables = new LinkedHashMap<>();
     private final Map<String, SequenceValue> sequences = new HashMap<>();
@@ -55,9 +61,7 @@ public final class Schema {
     /** Reads the databases that {@code wanted} accepts; blocks. */
     public static Schema read(DataSource engine, Predicate<String> wanted) {
         try (AdminSession session = AdminSession.open(engine)) {
-            session.discardOnClose();
-            session.execute("SET sql_mode='', time_zone='+00:00', sql_quote_show_create=1, lock_wait_timeout=30"
-                    + " /*!80000 , information_schema_stats_expiry=0 */");
+            prepare(session);
             Schema schema = new Schema();
             Content.databases(session).stream()
                     .filter(wanted)
@@ -79,6 +83,36 @@ public final class Schema {
                     "SELECT 'EVENT' k, event_schema d, event_name n, event_name t FROM information_schema.events");
             return schema;
         }
+    }
+
+    private static void prepare(AdminSession session) {
+        session.discardOnClose();
+        session.execute("SET sql_mode='', time_zone='+00:00', sql_quote_show_create=1, lock_wait_timeout=30"
+                + " /*!80000 , information_schema_stats_expiry=0 */");
+    }
+
+    /** Whether some of its tables still have their definitions and triggers. Does not wait for table locks. */
+    public boolean isCurrent(DataSource engine, List<SchemaObject> someTables) {
+        try (AdminSession session = AdminSession.open(engine)) {
+            prepare(session);
+            return someTables.stream()
+                    .allMatch(table -> table.sameAs(
+                                    show(session, Kind.TABLE, rows(table).table()))
+                            && triggers(table).size()
+                                    == session.rows(
+                                                    "SELECT 1 FROM information_schema.triggers WHERE event_object_schema="
+                                                            + Quoting.string(table.database())
+                                                            + " AND event_object_table=" + Quoting.string(table.name()))
+                                            .size());
+        }
+    }
+
+    /** Of the table with this name, in the order in which they fire. */
+    public List<SchemaObject> triggers(SchemaObject table) {
+        return objects(Kind.TRIGGER).stream()
+                .filter(trigger -> trigger.database().equals(table.database())
+                        && trigger.table().equals(table.name()))
+                .toList();
     }
 
     /** All of them, in an order in which they can be created. */
@@ -108,7 +142,16 @@ public final class Schema {
     }
 
     private void add(SchemaObject object) {
+        reserve(object.sql().length() + OBJECT_BYTES);
         objects.put(object.id(), object);
+    }
+
+    private void reserve(long more) {
+        bytes += more;
+        if (bytes > MAX_BYTES) {
+            throw new EngineException("the definitions take more than " + (MAX_BYTES >> 20)
+                    + " MB (expected: at most an eighth of the operator's heap)");
+        }
     }
 
     private void addTables(AdminSession session, Predicate<String> wanted) {
@@ -119,7 +162,11 @@ public final class Schema {
                 continue;
             }
             switch (table.type()) {
-                case "VIEW" -> views.add(view(session, table));
+                case "VIEW" -> {
+                    SchemaObject view = view(session, table);
+                    reserve(view.sql().length());
+                    views.add(view);
+                }
                 case "SEQUENCE" -> addSequence(session, show(session, Kind.SEQUENCE, table));
                 default -> {
                     SchemaObject object = show(session, Kind.TABLE, table);
@@ -146,7 +193,7 @@ public final class Schema {
                     .filter(used -> view.sql().contains(used.quoted()))
                     .toList()
                     .forEach(used -> addView(used, left));
-            add(view);
+            objects.put(view.id(), view);
         }
     }
 

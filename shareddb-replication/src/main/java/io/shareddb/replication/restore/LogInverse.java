@@ -141,7 +141,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     /** Of the tables that have changed so far. */
     List<SchemaObject> triggers() {
         return restored().stream()
-                .flatMap(table -> RestorePlan.triggers(plan.live(), table.table()).stream())
+                .flatMap(table -> plan.live().triggers(table.table()).stream())
                 .toList();
     }
 

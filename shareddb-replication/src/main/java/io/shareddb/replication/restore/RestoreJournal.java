@@ -32,7 +32,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
 
     private static final Logger log = LoggerFactory.getLogger(RestoreJournal.class);
     private static final int PATIENCE_SECONDS = 15;
-    private static final int LOCK_WAIT_TIMEOUT = 1205;
+    static final int LOCK_WAIT_TIMEOUT = 1205;
     private static final Set<Integer> MISSING = Set.of(1049, 1146);
 
     /** A full disk, a shutdown, a lost leader, a lock, a killed statement: the step is tried again later. */

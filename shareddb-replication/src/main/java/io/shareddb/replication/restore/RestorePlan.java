@@ -56,7 +56,7 @@ final class RestorePlan {
                         && live.find(database).isEmpty())
                 .forEach(this::replace);
         for (SchemaObject table : inScope(source, Kind.TABLE)) {
-            if (created.contains(table.id()) || !texts(triggers(live, table)).equals(texts(triggers(source, table)))) {
+            if (created.contains(table.id()) || !texts(live.triggers(table)).equals(texts(source.triggers(table)))) {
                 replaceTriggers(table);
             }
         }
@@ -79,15 +79,8 @@ final class RestorePlan {
 
     /** All of them, so that they keep their order, and none fires while rows are restored. */
     private void replaceTriggers(SchemaObject table) {
-        triggers(live, table).forEach(trigger -> dropped.add(trigger.id()));
-        triggers(source, table).forEach(this::replace);
-    }
-
-    static List<SchemaObject> triggers(Schema schema, SchemaObject table) {
-        return schema.objects(Kind.TRIGGER).stream()
-                .filter(trigger -> trigger.database().equals(table.database())
-                        && trigger.table().equals(table.name()))
-                .toList();
+        live.triggers(table).forEach(trigger -> dropped.add(trigger.id()));
+        source.triggers(table).forEach(this::replace);
     }
 
     private static List<String> texts(List<SchemaObject> objects) {
@@ -136,7 +129,7 @@ final class RestorePlan {
                 && affectedTables().stream()
                         .allMatch(
                                 table -> PrimaryKey.of(table, live.rows(table)).isPresent()
-                                        && triggers(live, table).isEmpty());
+                                        && live.triggers(table).isEmpty());
     }
 
     /** Reads both sides, and adds to {@code patch} what single rows can mend. */
@@ -203,7 +196,7 @@ final class RestorePlan {
     List<SchemaObject> triggersInTheWay() {
         return affectedTables().stream()
                 .filter(table -> !dropped.contains(table.id()))
-                .flatMap(table -> triggers(live, table).stream())
+                .flatMap(table -> live.triggers(table).stream())
                 .filter(trigger -> dropped.contains(trigger.id()))
                 .toList();
     }

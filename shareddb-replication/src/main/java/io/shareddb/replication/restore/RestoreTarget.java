@@ -8,6 +8,7 @@ import io.shareddb.replication.engine.StatementPolicy;
 import io.shareddb.replication.engine.bulk.BulkConnection;
 import java.io.IOException;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /**
@@ -25,6 +26,9 @@ public record RestoreTarget(
         LongSupplier committedSeq,
         Account owner) {
     private static final int LOCK_WAIT_SECONDS = 30;
+
+    /** Unknown to clients, so that none can take the locks. */
+    private static final UUID LOCK_SUFFIX = UUID.randomUUID();
 
     /** Opens sessions. */
     @FunctionalInterface
@@ -47,11 +51,11 @@ public record RestoreTarget(
     }
 
     BulkConnection openMain() throws IOException {
-        return open("shareddb restore", false);
+        return open("restore " + LOCK_SUFFIX, false);
     }
 
     BulkConnection openStaging() throws IOException {
-        return open("shareddb staging", true);
+        return open("staging " + LOCK_SUFFIX, true);
     }
 
     /** The named lock keeps other restores out, and ends the session if the leader changes. */
@@ -62,7 +66,7 @@ public record RestoreTarget(
                     .equals(session.rows("SELECT GET_LOCK('" + lock + "', " + LOCK_WAIT_SECONDS + ")")
                             .get(0)
                             .get(0))) {
-                throw new EngineException("another session holds the lock '" + lock + "'");
+                throw new EngineException("the session of an earlier restore has not ended yet");
             }
             if (!"local"
                     .equals(session.rows("SELECT @@shareddb_last_engine").get(0).get(0))) {

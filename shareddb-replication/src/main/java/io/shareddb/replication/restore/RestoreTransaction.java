@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The session that applies a restore: its locks, its journal, and what is known of its outcome. One thread. */
 final class RestoreTransaction {
+    private static final int ATTEMPT_SECONDS = 5;
+    private static final int ATTEMPTS = 6;
+
     private final RestoreTarget target;
     private final Workspace workspace;
     private final Workspace.Listener lastChance;
@@ -75,20 +78,38 @@ final class RestoreTransaction {
 
     /** Waits for open transactions. */
     void lock(RestorePlan plan) throws IOException {
-        workspace.report("waits for open transactions");
+
         List<String> tables = new ArrayList<>(plan.namesToLock());
         if (journaled) {
             tables.add(RestoreJournal.TABLE);
         }
         if (!tables.isEmpty()) {
-            byte[] sql = ("LOCK TABLES " + String.join(" WRITE, ", tables) + " WRITE").getBytes(StandardCharsets.UTF_8);
-            session()
-                    .execute(
-                            new ByteArrayInputStream(sql),
-                            sql.length,
-                            "LOCK TABLES, which waits for open transactions");
+            awaitLocks(("LOCK TABLES " + String.join(" WRITE, ", tables) + " WRITE").getBytes(StandardCharsets.UTF_8));
+        }
+        if (!plan.live().isCurrent(target.engine().administration(), plan.affectedTables())) {
+            throw new EngineException("a definition changed while the restore waited for its tables; try again");
         }
         undoSeq = target.committedSeq().getAsLong();
+    }
+
+    /** In short attempts, so that a cancelled restore gives way soon. */
+    private void awaitLocks(byte[] sql) throws IOException {
+        session().execute("SET lock_wait_timeout=" + ATTEMPT_SECONDS);
+        for (int attempt = 1; ; attempt++) {
+            workspace.report("waits for open transactions");
+            try {
+                session()
+                        .execute(
+                                new ByteArrayInputStream(sql),
+                                sql.length,
+                                "LOCK TABLES, which waits for open transactions");
+                return;
+            } catch (EngineException e) {
+                if (e.errorCode() != RestoreJournal.LOCK_WAIT_TIMEOUT || attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     void dropTriggers(List<SchemaObject> triggers) throws IOException {

@@ -27,7 +27,7 @@ final class DumpRules {
             pattern("(?:/\\*!50[01]\\d\\d )?(?:CREATE|ALTER|DROP|UPDATE|DELETE|TRUNCATE|RENAME|USE|LOCK|DO|SELECT)\\b"
                     + "|/\\*!40000 (?:ALTER|DROP)\\b");
 
-    private static final Pattern DYNAMIC = pattern("(?:EXECUTE|CALL)(?!\\w)");
+    private static final Pattern DYNAMIC = pattern("(?:EXECUTE|CALL|(?<![a-z_])END)(?!\\w)");
 
     private DumpRules() {}
 
@@ -62,7 +62,7 @@ final class DumpRules {
             return Optional.of("a dump may not name the account " + EngineAccess.OPERATOR);
         }
         return !STATIC.matcher(sql).lookingAt() && DYNAMIC.matcher(sql).find()
-                ? Optional.of("a dump may not use CALL or EXECUTE")
+                ? Optional.of("a dump may not use CALL, EXECUTE or blocks")
                 : Optional.empty();
     }
 

@@ -10,6 +10,7 @@ class DumpRulesTest {
     @ValueSource(
             strings = {
                 "EXECUTE IMMEDIATE @x",
+                "BEGIN p; END",
                 "/*!999998 CREATE */ CALL p()",
                 "SET STATEMENT sql_mode='' FOR EXECUTE s",
                 "BEGIN NOT ATOMIC CALL p(); END",

@@ -229,6 +229,17 @@ class BackupIT {
     }
 
     @Test
+    void aTriggerThatAppearsWhileARestoreWaitsStopsIt() throws Exception {
+        createNumbers("raced");
+        String seq = seq();
+        execute("TRUNCATE t", "LOCK TABLES t WRITE");
+        ApiClient.Answer started = backups.api().send("POST", "/v1/rollback", BackupClient.rollback(seq, "raced"));
+        awaitStatement("LOCK TABLES");
+        execute("CREATE TRIGGER late BEFORE INSERT ON t FOR EACH ROW SET @n = 1", "UNLOCK TABLES");
+        assertThat(backups.failure(started)).contains("a definition changed", "Nothing was changed");
+    }
+
+    @Test
     void thePastIsQueriedAndBranchedWithoutTouchingTheCluster() throws Exception {
         createNumbers("past");
         String seq = seq();
@@ -297,6 +308,11 @@ class BackupIT {
             assertThat(backups.failure(backups.upload(bad.getKey().getBytes(StandardCharsets.UTF_8))))
                     .contains(bad.getValue());
         }
+        String routines = IntStream.range(0, 8)
+                .mapToObj(i -> "CREATE PROCEDURE p" + i + "() DO '" + "x".repeat(1_900_000) + "';")
+                .collect(Collectors.joining());
+        assertThat(backups.failure(backups.upload(routines.getBytes(StandardCharsets.UTF_8))))
+                .contains("heap");
         assertThat(backups.list()).hasSize(before);
     }
 
@@ -337,12 +353,7 @@ class BackupIT {
         int leader = cluster.leader();
         execute("BEGIN", "SELECT * FROM " + object + " FOR UPDATE");
         backups.api().send("POST", "/v1/rollback", BackupClient.rollback(seq, "crash"));
-        try (Connection direct = cluster.connectEngine(leader);
-                Statement question = direct.createStatement()) {
-            String waiting = "SELECT id FROM information_schema.processlist WHERE info LIKE '" + statement + "%'";
-            Poll.until("the restore waits", BackupClient.LIMIT, () -> !Engines.column(question, waiting)
-                    .isEmpty());
-        }
+        awaitStatement(statement);
         try (Connection other = cluster.connect(cluster.follower(), "crash");
                 Statement write = other.createStatement()) {
             assertThatThrownBy(() -> write.execute("INSERT INTO t VALUES (0, 1)"))
@@ -380,6 +391,15 @@ class BackupIT {
         assertThat(shareddb("restore", "--at", "large.sql.gz", "--only", "large", "--yes", "--wait"))
                 .contains("To undo");
         assertThat(value("SELECT SHA2(content, 256) FROM large.t")).isEqualTo(hash);
+    }
+
+    private static void awaitStatement(String beginning) throws Exception {
+        try (Connection direct = cluster.connectEngine(cluster.leader());
+                Statement question = direct.createStatement()) {
+            String waiting = "SELECT id FROM information_schema.processlist WHERE info LIKE '" + beginning + "%'";
+            Poll.until("the restore waits", BackupClient.LIMIT, () -> !Engines.column(question, waiting)
+                    .isEmpty());
+        }
     }
 
     private static String shareddb(String... arguments) throws Exception {
