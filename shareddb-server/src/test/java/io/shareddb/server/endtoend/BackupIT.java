@@ -87,7 +87,7 @@ class BackupIT {
             execute("UPDATE t SET n = -n WHERE id = 2");
             String seq = seq();
             List<String> whole = state("shop");
-            execute("DELETE FROM t WHERE id % 2", "UPDATE t SET n = 7 WHERE id = 2", "INSERT INTO t VALUES (9999, 0)");
+            execute("UPDATE t SET n = 7 WHERE id = 2", "DELETE FROM t WHERE id % 2", "INSERT INTO t VALUES (9999, 0)");
             List<String> broken = state("shop");
 
             JsonNode table = backups.preview("/v1/rollback", BackupClient.rollback(seq, "shop.t"))
