@@ -1,6 +1,7 @@
 package io.shareddb.replication.restore;
 
 import io.shareddb.replication.engine.EngineAccess;
+import io.shareddb.replication.engine.EngineException;
 
 /** Tells the leader's proxy when to refuse clients' writes: while the definitions are between two states. Thread-safe. */
 public final class RestoreFence {
@@ -19,7 +20,11 @@ public final class RestoreFence {
 
     /** Looks at the journal of an engine that is about to lead, before any client writes; blocks. */
     public void inspect(EngineAccess engine) {
-        unfinished = RestoreJournal.hasSteps(engine);
+        try {
+            unfinished = RestoreJournal.hasSteps(engine);
+        } catch (EngineException e) {
+            unfinished = true; // the node still leads; recovery looks again, and reports what is wrong
+        }
     }
 
     void applying(boolean now) {
