@@ -26,7 +26,7 @@ final class Restores {
     private static final Logger log = LoggerFactory.getLogger(Restores.class);
 
     /** A rough figure for the estimate, from {@code bench/backup.py}. */
-    private static final double ROWS_PER_SECOND = 50_000;
+    private static final double ROWS_PER_SECOND = 25_000;
 
     /** An operation's result is in every report between nodes. */
     private static final int MAX_LISTED = 200;
