@@ -181,6 +181,7 @@ final class ChaosRun {
         }
         int leader = Poll.value(() -> "a leader; " + nodes.describe(), RECOVERED, nodes::leader);
         int node = fault.leader() ? leader : (leader + 1 + random.nextInt(nodes.count() - 1)) % nodes.count();
+        boolean overlaps = !nodes.ready();
         log.info("{} at node{}", fault, node + 1);
         history.note("fault", fault + " at node" + (node + 1));
         long from = history.millis();
@@ -209,7 +210,7 @@ final class ChaosRun {
         pause(fault.pause());
         Duration silence = history.longestSilence(from, history.millis());
         log.info("{}: no write for {} ms, recovered after {} ms", fault, silence.toMillis(), recovery.toMillis());
-        report.fault(fault, silence, recovery);
+        report.fault(fault.group() + (overlaps ? ", overlapping" : ""), silence, recovery);
     }
 
     private static boolean lasts(FaultKind kind) {

@@ -341,9 +341,12 @@ final class Nodes implements AutoCloseable {
         return String.join("\n", lines);
     }
 
-    /** Their files are wanted no more; after {@link #close}. */
+    /** Deletes their files but for the operators' logs, which explain long pauses; after {@link #close}. */
     void delete() throws IOException {
         for (int node : all()) {
+            if (Files.exists(layout(node).operatorLog())) {
+                Files.move(layout(node).operatorLog(), besideFiles(node, "log"));
+            }
             Trees.delete(layout(node).directory());
             Files.deleteIfExists(image(node));
         }

@@ -31,16 +31,15 @@ final class Report {
     /**
      * A fault and what it cost.
      *
+     * @param group with which it is compared; a fault that overlaps an earlier one may leave no majority
      * @param silence the longest time without an acknowledged write
      * @param recovery until every node served again; negative if nobody waited for that
      */
-    void fault(Fault fault, Duration silence, Duration recovery) {
+    void fault(String group, Duration silence, Duration recovery) {
         faults++;
-        silences.computeIfAbsent(fault.group(), group -> new ArrayList<>()).add(silence.toMillis());
+        silences.computeIfAbsent(group, unused -> new ArrayList<>()).add(silence.toMillis());
         if (!recovery.isNegative()) {
-            recoveries
-                    .computeIfAbsent(fault.group(), group -> new ArrayList<>())
-                    .add(recovery.toMillis());
+            recoveries.computeIfAbsent(group, unused -> new ArrayList<>()).add(recovery.toMillis());
         }
     }
 
@@ -94,7 +93,7 @@ final class Report {
         violations.forEach(violation -> lines.add("  VIOLATION " + violation));
         lines.add(String.format(
                 Locale.ROOT,
-                "%n%-32s %5s %28s %28s",
+                "%n%-44s %5s %28s %28s",
                 "fault",
                 "count",
                 "no write, ms p50/p99/max",
@@ -103,7 +102,7 @@ final class Report {
             List<Long> recovered = recoveries.getOrDefault(group, List.of());
             lines.add(String.format(
                     Locale.ROOT,
-                    "%-32s %5d %10d %8d %8d %19s",
+                    "%-44s %5d %10d %8d %8d %19s",
                     group,
                     values.size(),
                     percentile(values, 0.5),
