@@ -9,6 +9,7 @@ import java.nio.charset.Charset;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
@@ -20,17 +21,24 @@ public final class Main {
     public static void main(String[] arguments) {
         // Unlike picocli's own writer, this one reports a closed pipe.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
-        System.exit(commandLine().setOut(out).execute(arguments));
+        // Reading the annotations of all commands takes a tenth of a node's start.
+        boolean node = arguments.length > 0 && arguments[0].equals("server");
+        System.exit(
+                (node ? commandLine(unused -> {}) : commandLine()).setOut(out).execute(arguments));
     }
 
     static CommandLine commandLine() {
+        return commandLine(ManagementCommands::addTo);
+    }
+
+    private static CommandLine commandLine(Consumer<CommandLine> moreCommands) {
         CommandLine commandLine = new CommandLine(new SharedDbCommand());
         for (String node : List.of("server", "recover")) {
             CommandLine command =
                     Objects.requireNonNull(commandLine.getSubcommands().get(node), "declared in SharedDbCommand");
             SettingOptions.addTo(command.getCommandSpec());
         }
-        ManagementCommands.addTo(commandLine);
+        moreCommands.accept(commandLine);
         commandLine.setExpandAtFiles(false); // values of parameters may begin with @
         commandLine.setExecutionExceptionHandler((exception, command, parsed) -> report(exception, command.getErr()));
         return commandLine;
