@@ -78,7 +78,8 @@ final class Cluster implements AutoCloseable {
     }
 
     private Process launch() throws IOException {
-        return Launcher.start(output(), Map.of(), options());
+        // The second compiler takes half the processor time of a young operator. Chaos runs keep it.
+        return Launcher.start(output(), Map.of("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"), options());
     }
 
     /** The arguments of {@code up}. */
