@@ -15,6 +15,9 @@ final class AdministrationPool implements DataSourceFactory {
     private static final Duration WAIT = Duration.ofSeconds(5);
     private static final Duration IDLE = Duration.ofSeconds(30);
 
+    /** Clients choose the length of definitions, and the driver copies an answer several times. Rows come otherwise. */
+    private static final long MAX_PACKET_BYTES = Math.min(Runtime.getRuntime().maxMemory() / 12, 256 << 20);
+
     @Override
     public Connections open(String host, int port, Credentials account) {
         HikariConfig config = new HikariConfig();
@@ -34,8 +37,8 @@ final class AdministrationPool implements DataSourceFactory {
         config.addDataSourceProperty("connectTimeout", "3000");
         // Connector/J would ask for MySQL's own default collation, which MariaDB does not have in every version.
         config.addDataSourceProperty("connectionCollation", "utf8mb4_general_ci");
-        // Definitions may be long. Rows do not come this way.
-        config.addDataSourceProperty("maxAllowedPacket", String.valueOf(256 << 20));
+
+        config.addDataSourceProperty("maxAllowedPacket", String.valueOf(MAX_PACKET_BYTES));
         return new Pool(new HikariDataSource(config));
     }
 

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One administrative connection to the engine, from a pool that need not reset what is changed here. One thread. */
 public final class AdminSession implements AutoCloseable {
+    private static final int SHOWN_CHARACTERS = 200;
+
     private final Connection connection;
     private boolean discard;
 
@@ -111,6 +113,12 @@ public final class AdminSession implements AutoCloseable {
     /** Passwords are not part of the message. */
     private static EngineException failed(String sql, SQLException e) {
         String shown = sql.replaceAll("(?i)(password\\s*=\\s*)'(?:[^'\\\\]|\\\\.|'')*'", "$1'…'");
+        if (e.getClass().getSimpleName().equals("PacketTooBigException")) { // Connector/J's, which has no number
+            return new EngineException(
+                    "too long for the operator's heap (see -Xmx in operator.jvm): "
+                            + shown.substring(0, Math.min(shown.length(), SHOWN_CHARACTERS)),
+                    e);
+        }
         return new EngineException(
                 "engine refused: " + shown + ": error " + e.getErrorCode() + " (" + e.getSQLState() + ") "
                         + e.getMessage(),
