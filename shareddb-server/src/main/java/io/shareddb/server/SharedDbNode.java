@@ -441,6 +441,9 @@ public final class SharedDbNode implements AutoCloseable {
         ClusterMember joined = member;
         if (joined != null) {
             NodeStatus now = joined.status();
+            if (now.writable() && view.fence().isClosed()) {
+                now = now.because(NodeStatus.RESTORING);
+            }
             return Optional.ofNullable(logins)
                     .flatMap(LoginCheck::trouble)
                     .map(now::because)

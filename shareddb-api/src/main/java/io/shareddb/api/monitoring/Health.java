@@ -34,15 +34,25 @@ public record Health(String level, String sentence, String advice) {
             sentence += leader == null ? "; there is no leader" : "; " + leader + " is taking over";
         }
         sentence += remarks.isEmpty() ? "" : "; " + String.join("; ", remarks);
-        if (nodes.stream()
-                .anyMatch(node -> node.role().equals("leader") && node.reason().contains(NodeStatus.LOCKED_OUT))) {
+        if (leaderSays(nodes, NodeStatus.LOCKED_OUT)) {
             return new Health(
                     "error",
                     sentence + "; " + NodeStatus.LOCKED_OUT,
                     "Run shareddb reset-password on the machine of a node.");
         }
+        if (leaderSays(nodes, NodeStatus.RESTORING)) {
+            return new Health(
+                    "error",
+                    sentence + "; " + NodeStatus.RESTORING,
+                    "Writes go on when it is done. shareddb operations and the leader's log show what it waits for.");
+        }
         String level = writes ? remarks.isEmpty() ? "ok" : "warn" : "error";
         return new Health(level, sentence, advice(writes, quorum));
+    }
+
+    private static boolean leaderSays(List<NodeView> nodes, String reason) {
+        return nodes.stream()
+                .anyMatch(node -> node.role().equals("leader") && node.reason().contains(reason));
     }
 
     private static void remark(NodeView node, List<String> remarks) {

@@ -38,6 +38,9 @@ public record NodeStatus(
     /** Stands in the reason while no account is left with which a client could log in. */
     public static final String LOCKED_OUT = "no client can log in";
 
+    /** Stands in the leader's reason while a restore changes definitions, or is not completed yet. */
+    public static final String RESTORING = "a restore refuses writes";
+
     /**
      * A node without an engine, or one whose engine has not started; what it has of the history is all that it knows.
      */
