@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +23,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** A node's role as a test wants it, and a log that has every commit unless it is told to wait. Thread-safe. */
@@ -42,7 +45,7 @@ final class FakeCluster implements ClusterAccess, CommitGate {
     private final Set<String> lost = ConcurrentHashMap.newKeySet();
     final FakeHistory history = new FakeHistory();
     private volatile boolean gateOpen = true;
-    private volatile Optional<String> refusal = Optional.empty();
+    private volatile Supplier<Optional<String>> refusal = Optional::empty;
     private volatile Optional<Duration> withoutLeader = Optional.empty();
 
     private static RoleView view(
@@ -104,12 +107,18 @@ final class FakeCluster implements ClusterAccess, CommitGate {
 
     @Override
     public Optional<String> writesRefused() {
-        return refusal;
+        return refusal.get();
     }
 
     /** From now on writes are refused for that reason, or not any more. */
     void refuseWrites(Optional<String> reason) {
-        refusal = reason;
+        refusal = () -> reason;
+    }
+
+    /** The reason is gone as soon as somebody has asked for it. */
+    void refuseWritesOnce(String reason) {
+        AtomicReference<Optional<String>> next = new AtomicReference<>(Optional.of(reason));
+        refusal = () -> Objects.requireNonNull(next.getAndSet(Optional.empty()));
     }
 
     @Override

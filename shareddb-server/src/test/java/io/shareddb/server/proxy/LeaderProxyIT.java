@@ -164,6 +164,17 @@ class LeaderProxyIT {
     }
 
     @Test
+    void aRefusalThatEndsAtThatMomentLeavesTheSessionWhole() throws Exception {
+        try (Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            proxy.cluster.refuseWritesOnce("full for a moment");
+            assertThatThrownBy(() -> statement.execute("INSERT INTO t () VALUES ()"))
+                    .hasMessageContaining("full for a moment");
+            assertThat(statement.executeUpdate("INSERT INTO t () VALUES ()")).isEqualTo(1);
+        }
+    }
+
+    @Test
     void serverPreparedStatementsAndCursors() throws Exception {
         try (Connection connection =
                 proxy.connect("&useServerPrepStmts=true&useCursorFetch=true&cachePrepStmts=true")) {
