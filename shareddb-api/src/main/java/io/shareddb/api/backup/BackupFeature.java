@@ -15,6 +15,7 @@ import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.management.OperationEndpoints;
 import io.shareddb.api.monitoring.ClusterMonitor;
+import io.shareddb.api.operation.RepeatedTask;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.scratch.ScratchEngine;
@@ -22,21 +23,20 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Backups, restores, branches and queries of the past on one node. Thread-safe. */
 public final class BackupFeature implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupFeature.class);
-    private static final long TICK_MILLIS = 250;
+    private static final Duration TICK = Duration.ofMillis(250);
 
     private final BackupHost host;
     private final Timeline timeline;
@@ -45,10 +45,6 @@ public final class BackupFeature implements AutoCloseable {
     private final List<EndpointGroup> endpoints;
     private final ScheduledExecutorService threads =
             Executors.newScheduledThreadPool(2, new DefaultThreadFactory("backups", true));
-
-    private interface Chore {
-        void run() throws IOException;
-    }
 
     /**
      * Deletes what an earlier process has left, and starts the schedule.
@@ -77,8 +73,8 @@ public final class BackupFeature implements AutoCloseable {
         BackupEndpoints files = new BackupEndpoints(timeline, backups, operations, changeSettings);
         endpoints = List.of(files, new RestoreEndpoints(timeline, restores, branches, operations));
         BackupScheduler scheduler = new BackupScheduler(timeline, files);
-        repeat("complete a restore", restores::recover);
-        repeat("keep the schedule of backups", () -> {
+        RepeatedTask.schedule(threads, TICK, "complete a restore", restores::recover);
+        RepeatedTask.schedule(threads, TICK, "keep the schedule of backups", () -> {
             branches.deleteExpired(Instant.now());
             cache.dropExpired();
             scheduler.tick(Instant.now());
@@ -96,32 +92,19 @@ public final class BackupFeature implements AutoCloseable {
         }
     }
 
-    private void repeat(String purpose, Chore chore) {
-        AtomicReference<String> lastFailure = new AtomicReference<>("");
-        Runnable attempt = () -> {
-            try {
-                chore.run();
-                lastFailure.set("");
-            } catch (IOException | RuntimeException e) {
-                if (!lastFailure.getAndSet(e.toString()).equals(e.toString())) {
-                    log.warn("cannot {} now: {}", purpose, e.toString());
-                }
-            }
-        };
-        var unused = threads.scheduleWithFixedDelay(attempt, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
     public List<EndpointGroup> endpoints() {
         return endpoints;
     }
 
-    /** Read-only sessions on the state of {@code seq}. That has no accounts, so it is for administrators. */
-    public SqlConnections at(String seq) {
+    /** Read-only sessions on the state of a sequence number, time or backup. That has no accounts, so it is for administrators. */
+    public SqlConnections at(String when) {
         return (caller, options) -> {
             if (!caller.scope().includes(Scope.ADMIN)) {
                 throw new ProblemException(Problem.forbidden("a query of the past needs the scope admin"));
             }
-            PastStateCache.Lease lease = lease(seq);
+            RestorePoint point = await(job -> timeline.at(when));
+            String seq = String.valueOf(point.seq().orElse(0));
+            PastStateCache.Lease lease = await(job -> cache.lease(point, job));
             try {
                 EngineAccess engine = lease.state().engine().access();
                 Caller reader = new Caller(
@@ -145,9 +128,9 @@ public final class BackupFeature implements AutoCloseable {
         };
     }
 
-    private PastStateCache.Lease lease(String seq) {
+    private <T> T await(Job.Body<T> work) {
         try {
-            return Job.run(host, Optional.empty(), job -> cache.lease(timeline.atSeq(seq), job));
+            return Job.run(host, Optional.empty(), work);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ProblemException(Problem.unavailable("this node stops"));

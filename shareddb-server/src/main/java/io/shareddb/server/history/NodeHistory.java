@@ -1,6 +1,7 @@
 package io.shareddb.server.history;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.api.operation.RepeatedTask;
 import io.shareddb.replication.archive.LogArchive;
 import io.shareddb.replication.gtid.Gtid;
 import io.shareddb.replication.history.HistoryIndex;
@@ -18,7 +19,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeHistory implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeHistory.class);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TICK = Duration.ofSeconds(1);
     private static final int MOST_QUESTIONS = 1_000;
     private static final int STOP_SECONDS = 5;
 
@@ -46,10 +47,6 @@ public final class NodeHistory implements AutoCloseable {
             new LinkedBlockingQueue<>(MOST_QUESTIONS),
             new DefaultThreadFactory("outcomes", true));
 
-    private interface Chore {
-        void run() throws IOException, InterruptedException;
-    }
-
     /** Nothing runs before {@link #start}. {@code directory} must go whenever the log is replaced. */
     public NodeHistory(
             NodeId own, Path directory, LogArchive archive, CommitOutcomes.Leader leader, boolean recordsStatements)
@@ -65,33 +62,16 @@ public final class NodeHistory implements AutoCloseable {
 
     /** Keeps index and origins up to date from now on. The log has started. */
     public void start() {
-        repeat("index the history", () -> {
+        RepeatedTask.schedule(upkeep, TICK, "index the history", () -> {
             Throttle throttle = new Throttle(() -> archive.committed().logIndex(), closed);
             while (index.update(throttle)) {
                 throttle.run();
             }
         });
-        repeat("keep the origins of transactions", () -> {
+        RepeatedTask.schedule(upkeep, TICK, "keep the origins of transactions", () -> {
             origins.dropBefore(archive.firstSeq());
             origins.flush();
         });
-    }
-
-    private void repeat(String what, Chore chore) {
-        AtomicBoolean failing = new AtomicBoolean();
-        Runnable once = () -> {
-            try {
-                chore.run();
-                failing.set(false);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } catch (IOException | RuntimeException e) {
-                if (closed.getCount() > 0 && !failing.getAndSet(true)) {
-                    log.warn("cannot {} for now: {}", what, e.toString());
-                }
-            }
-        };
-        var unused = upkeep.scheduleWithFixedDelay(once, 1, 1, TimeUnit.SECONDS);
     }
 
     public TransactionHistory transactions() {
@@ -122,8 +102,8 @@ public final class NodeHistory implements AutoCloseable {
     /** Call before the log is closed. */
     @Override
     public void close() {
-        closed.countDown();
         upkeep.shutdown();
+        closed.countDown();
         questions.shutdown();
         try {
             if (upkeep.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {

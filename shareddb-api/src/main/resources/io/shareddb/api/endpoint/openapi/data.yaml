@@ -223,7 +223,7 @@ components:
         write: {type: boolean, default: false}
         limit: {type: integer, minimum: 0, description: "Rows at most, 0 for all. Without it 1000 in one document, else all."}
         timeoutSeconds: {type: integer, minimum: 1, maximum: 3600, default: 60}
-        atSeq: {type: [string, "null"], description: Reads the state of this transaction in a scratch engine. Needs the scope admin.}
+        atSeq: {type: [string, "null"], description: Reads the state of this transaction (or time or backup) in a scratch engine. Needs the scope admin.}
     QueryResult:
       type: object
       required: [columns, rows, truncated, millis, node, role, seq]

@@ -59,7 +59,7 @@ final class QueryCommand extends ClusterCommand {
     @Option(names = "--write", description = "Allow it to change data.")
     private boolean write;
 
-    @Option(names = "--at", paramLabel = "SEQ", description = "Read the state of that transaction.")
+    @Option(names = "--at", paramLabel = "SEQ|TIME|BACKUP", description = "Read that state of the past.")
     private @Nullable String atSeq;
 
     @Option(
