@@ -52,6 +52,7 @@ final class RevertCommand extends ChangeCommand {
 
     @Override
     String sentence(JsonNode result) {
-        return result.path("rows").asLong() + " rows have their former values again";
+        return result.path("rows").asLong() + " rows have their former values again, as of transaction "
+                + result.path("seq").asText();
     }
 }
