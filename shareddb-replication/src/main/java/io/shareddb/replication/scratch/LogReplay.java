@@ -9,6 +9,7 @@ import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineFamily;
 import io.shareddb.replication.engine.EngineState;
 import io.shareddb.replication.gtid.EnginePosition;
+import io.shareddb.replication.relay.AppliedWait;
 import io.shareddb.replication.relay.BinlogServer;
 import io.shareddb.replication.relay.RelayConfig;
 import java.io.IOException;
@@ -33,12 +34,7 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
         Engine engine = family.administer(scratch.access());
         EventLoopGroup loop = EventLoops.start(1, "replay");
         try (BinlogServer relay = new BinlogServer(
-                RelayConfig.onLoopback(),
-                family,
-                new BoundedArchive(archive, toSeq),
-                engine::awaitApplied,
-                loop,
-                new SecureRandom())) {
+                RelayConfig.onLoopback(), family, archive, new UpTo(engine, toSeq), loop, new SecureRandom())) {
             engine.assumePosition(family.position(from));
             engine.follow(relay.address(), family.position(from));
             scratch.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
@@ -56,6 +52,22 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
             scratch.execute("SET GLOBAL read_only=0");
         } finally {
             var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Admits nothing after the transaction {@code lastSeq}. */
+    private record UpTo(Engine engine, long lastSeq) implements AppliedWait {
+        @Override
+        public boolean await(EnginePosition position, Duration timeout) {
+            return engine.awaitApplied(position, timeout);
+        }
+
+        @Override
+        public boolean admits(long seq, Duration timeout) throws InterruptedException {
+            if (seq > lastSeq) {
+                TimeUnit.NANOSECONDS.sleep(timeout.toNanos()); // as at the end of any history
+            }
+            return seq <= lastSeq;
         }
     }
 }
