@@ -11,9 +11,8 @@ import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.store.ClusterTables;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.protocol.auth.Digests;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLIntegrityConstraintViolationException;
@@ -163,7 +162,7 @@ public final class IdempotencyKeys {
         return "request " + id;
     }
 
-    private static String hash(Object... parts) throws NoSuchAlgorithmException {
-        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(JsonResponses.json(parts)));
+    private static String hash(Object... parts) {
+        return HexFormat.of().formatHex(Digests.sha256(JsonResponses.json(parts)));
     }
 }

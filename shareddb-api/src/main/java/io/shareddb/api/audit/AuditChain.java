@@ -2,13 +2,10 @@ package io.shareddb.api.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.protocol.auth.Digests;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,13 +52,7 @@ public final class AuditChain {
     }
 
     static String hash(String before, String entry) {
-        try {
-            return HexFormat.of()
-                    .formatHex(MessageDigest.getInstance("SHA-256")
-                            .digest((before + "\n" + entry).getBytes(StandardCharsets.UTF_8)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("SHA-256 is part of every JDK", e);
-        }
+        return Digests.sha256Hex(before + "\n" + entry);
     }
 
     /** The next entry; false if it is not what was written. */

@@ -7,6 +7,7 @@ import io.shareddb.api.backup.store.S3Store;
 import io.shareddb.api.backup.store.StoredBackup;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.monitoring.ClusterMonitor;
+import io.shareddb.protocol.auth.Digests;
 import io.shareddb.replication.dump.DumpException;
 import io.shareddb.replication.dump.DumpWriter;
 import io.shareddb.replication.dump.TableChecksum;
@@ -181,7 +182,7 @@ final class Backups {
     private final class NewFile implements AutoCloseable {
         private final Order order;
         private final Path path;
-        private MessageDigest digest = BackupCodec.sha256();
+        private MessageDigest digest = Digests.newSha256();
         private Instant begun = now();
         private OutputStream disk = OutputStream.nullOutputStream();
         private OutputStream out = disk;
@@ -194,7 +195,7 @@ final class Backups {
         OutputStream begin(boolean compress, boolean encrypt) throws IOException {
             disk.close();
             begun = now();
-            digest = BackupCodec.sha256();
+            digest = Digests.newSha256();
             disk = new DigestOutputStream(new FileOutputStream(path.toFile()), digest);
             out = encrypt ? host.settings().codec().encrypt(disk) : disk;
             out = compress ? BackupCodec.compress(out) : out;

@@ -1,8 +1,8 @@
 package io.shareddb.api.backup;
 
 import io.shareddb.api.backup.store.Backup;
-import io.shareddb.api.backup.store.BackupCodec;
 import io.shareddb.api.backup.store.StoredBackup;
+import io.shareddb.protocol.auth.Digests;
 import io.shareddb.replication.dump.Account;
 import io.shareddb.replication.dump.DumpException;
 import io.shareddb.replication.dump.TableChecksum;
@@ -85,7 +85,7 @@ final class PastStates implements AutoCloseable {
     private PastState load(StoredBackup stored, ScratchEngine engine, Job job) throws IOException {
         Backup backup = stored.manifest();
         boolean own = backup.kind() != Backup.Kind.uploaded;
-        MessageDigest digest = BackupCodec.sha256();
+        MessageDigest digest = Digests.newSha256();
         InputStream file = stored.open(0, backup.bytes(), offset -> job.percent(100.0 * offset / backup.bytes()));
         Optional<String> note;
         try (InputStream sql = host.settings().codec().decode(new DigestInputStream(file, digest))) {

@@ -1,5 +1,6 @@
 package io.shareddb.replication.check;
 
+import io.shareddb.protocol.auth.Digests;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.bulk.BulkConnection;
@@ -7,9 +8,7 @@ import io.shareddb.replication.engine.sql.Columns;
 import io.shareddb.replication.engine.sql.Content;
 import io.shareddb.replication.engine.sql.Quoting;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -102,8 +101,7 @@ final class ObjectCatalog {
             rows.addAll(rows("SHOW GRANTS FOR " + Quoting.account(object.name())));
         }
         String text = rows.stream().map(Object::toString).sorted().collect(Collectors.joining("\n"));
-        return HexFormat.of()
-                .formatHex(RowHasher.sha256().digest(text.getBytes(StandardCharsets.UTF_8)), 0, Long.BYTES);
+        return Digests.sha256Hex(text).substring(0, 2 * Long.BYTES);
     }
 
     /** In lower case; empty for a sequence and for everything else that is no table. */

@@ -1,9 +1,9 @@
 package io.shareddb.replication.check;
 
+import io.shareddb.protocol.auth.Digests;
 import io.shareddb.replication.engine.bulk.RowSink;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** Hashes rows as they stream by. It needs the same memory for rows of any size. One thread. */
 final class RowHasher implements RowSink {
@@ -11,7 +11,7 @@ final class RowHasher implements RowSink {
 
     private final int keyColumns;
     private final Listener listener;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Digests.newSha256();
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
     private int column;
     private long keyHash;
@@ -25,14 +25,6 @@ final class RowHasher implements RowSink {
     RowHasher(int keyColumns, Listener listener) {
         this.keyColumns = keyColumns;
         this.listener = listener;
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.shareddb.replication.restore;
 
+import io.shareddb.protocol.auth.Digests;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.replication.dump.Row;
@@ -14,7 +15,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,11 +55,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
         this.workspace = workspace;
         this.cascades = new Cascades(plan.live());
         this.images = workspace.spool();
-        try {
-            this.digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        this.digest = Digests.newSha256();
     }
 
     @Override

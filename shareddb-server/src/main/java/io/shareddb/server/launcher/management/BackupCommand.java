@@ -1,7 +1,7 @@
 package io.shareddb.server.launcher.management;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.backup.store.BackupCodec;
+import io.shareddb.protocol.auth.Digests;
 import io.shareddb.server.client.ApiRequest;
 import io.shareddb.server.client.ManagementClient;
 import io.shareddb.server.launcher.terminal.Column;
@@ -222,7 +222,7 @@ final class BackupCommand extends ClusterCommand {
         }
 
         private static String sha256(Path file) throws IOException {
-            try (DigestInputStream in = new DigestInputStream(Files.newInputStream(file), BackupCodec.sha256())) {
+            try (DigestInputStream in = new DigestInputStream(Files.newInputStream(file), Digests.newSha256())) {
                 in.transferTo(OutputStream.nullOutputStream());
                 return HexFormat.of().formatHex(in.getMessageDigest().digest());
             }
