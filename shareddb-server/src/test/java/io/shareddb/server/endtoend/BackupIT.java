@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -171,6 +172,21 @@ class BackupIT {
         }
     }
 
+    @Test
+    void aHugeDefinitionFailsTheBackupAndEndsNoOperator() throws Exception {
+        execute(
+                "CREATE DATABASE huge",
+                "SET @text = CONCAT('CREATE PROCEDURE huge.p() DO 1 /*', REPEAT('x', 50000000), '*/ + 1')",
+                "PREPARE huge FROM @text",
+                "EXECUTE huge");
+        try {
+            assertThat(backups.failure(backups.api().send("POST", "/v1/backups", "")))
+                    .contains("heap", "`huge`.`p`");
+        } finally {
+            execute("DROP DATABASE huge");
+        }
+    }
+
     private void assertRollsBack(String seq, List<String> expected, boolean byLog) throws Exception {
         String preview = backups.preview("/v1/rollback", BackupClient.rollback(seq, "inverted"))
                 .toString();
@@ -250,6 +266,11 @@ class BackupIT {
                 .containsAnyOf("command denied", "READ ONLY");
         assertThat(backups.api().query(at + "'SELECT COUNT(*) FROM past.t'}").text())
                 .contains("[[1000]]");
+
+        assertThat(backups.api()
+                        .query("{'atSeq':'" + Instant.now() + "','sql':'SELECT COUNT(*) FROM past.t'}")
+                        .text())
+                .contains("[[0]]");
 
         backups.run("/v1/branches", "{'at':'" + seq + "'}");
         JsonNode branch = backups.api().get("/v1/branches").json().at("/items/0");
@@ -359,6 +380,12 @@ class BackupIT {
             assertThatThrownBy(() -> write.execute("INSERT INTO t VALUES (0, 1)"))
                     .hasMessageContaining("A restore is");
         }
+        Poll.until("the health tells of it", BackupClient.LIMIT, () -> backups.api()
+                .get("/v1/cluster")
+                .json()
+                .at("/health/sentence")
+                .asText()
+                .contains("a restore refuses writes"));
         Processes.kill(cluster.operatorPid(leader));
         cluster.awaitHealthy(BackupClient.LIMIT);
         connection.abort(Runnable::run);

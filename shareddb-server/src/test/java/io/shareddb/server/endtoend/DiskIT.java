@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.cluster.peer.DiskLevel;
 import io.shareddb.server.SharedDbNode;
 import io.shareddb.server.config.Setting;
+import io.shareddb.server.layout.NodeLayout;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -13,13 +14,14 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A node whose disk becomes full. */
 class DiskIT {
-    private static final String PASSWORD = "small disk";
+
     private static final int MEGABYTE = 1 << 20;
 
     @TempDir
@@ -32,7 +34,7 @@ class DiskIT {
         try (SmallDisk disk = SmallDisk.mount(directory.resolve("disk"), 1_000);
                 SharedDbNode node = engine.manage(SharedDbNode.builder())
                         .dataDirectory(disk.path().resolve("node"))
-                        .password(PASSWORD)
+                        .password(Cluster.PASSWORD)
                         .ports(port, port + 1, port + 2, port + 3)
                         .set(Setting.DISK_WARN, "300MB")
                         .set(Setting.DISK_REFUSE, "200MB")
@@ -68,6 +70,50 @@ class DiskIT {
         }
     }
 
+    @Test
+    void aBackupOrRestoreWhoseDiskFillsHalfWayLeavesNothing() throws Exception {
+        int port = FreePorts.block(4);
+        NodeLayout layout = new NodeLayout(directory);
+        BackupClient backups = new BackupClient(port + 1);
+        try (SmallDisk dumps = SmallDisk.mount(layout.dumps(), 248);
+                SmallDisk scratch = SmallDisk.mount(layout.scratch(), 1_000);
+                SharedDbNode node = EngineChoice.packaged()
+                        .manage(SharedDbNode.builder())
+                        .dataDirectory(directory)
+                        .password(Cluster.PASSWORD)
+                        .ports(port, port + 1, port + 2, port + 3)
+                        .set(Setting.DISK_REFUSE, "128MB")
+                        .start()) {
+            node.awaitReady(BackupClient.LIMIT);
+            try (Connection connection = Cluster.connectTo(port, "", "");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("CREATE DATABASE shop");
+                statement.execute(
+                        "CREATE TABLE shop.t (PRIMARY KEY (seq)) SELECT seq, RANDOM_BYTES(1000) v FROM shop.seq_1_to_10000");
+                assertThat(backups.failure(backups.api().send("POST", "/v1/backups", "")))
+                        .contains("MB left");
+                assertThat(dumps.path()).isEmptyDirectory();
+
+                String seq = Engines.column(statement, "SELECT @@shareddb_seq").get(0);
+                statement.execute("TRUNCATE shop.t");
+                statement.execute("LOCK TABLES shop.t WRITE");
+                ApiClient.Answer restore =
+                        backups.api().send("POST", "/v1/rollback", BackupClient.rollback(seq, "shop"));
+                Poll.until("the restore waits", BackupClient.LIMIT, () -> !Engines.column(
+                                statement,
+                                "SELECT id FROM information_schema.processlist WHERE info LIKE 'LOCK TABLES%'")
+                        .isEmpty());
+                scratch.fill();
+                statement.execute("UNLOCK TABLES");
+                assertThat(backups.failure(restore)).contains("MB left", "Nothing was changed");
+                assertThat(Engines.column(statement, "SELECT COUNT(*) FROM shop.t"))
+                        .containsExactly("0");
+                scratch.empty();
+                assertThat(scratch.path()).isEmptyDirectory();
+            }
+        }
+    }
+
     /** @return how many rows are there */
     private static int fillUntilRefused(Connection connection) throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement("INSERT INTO large (v) VALUES (?)")) {
@@ -87,6 +133,6 @@ class DiskIT {
     private static Connection connect(int port) throws SQLException {
         String url = "jdbc:mysql://127.0.0.1:" + port + "/test"
                 + "?sslMode=DISABLED&allowPublicKeyRetrieval=true&socketTimeout=60000";
-        return DriverManager.getConnection(url, "root", PASSWORD);
+        return DriverManager.getConnection(url, "root", Cluster.PASSWORD);
     }
 }

@@ -2,6 +2,7 @@ package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.cluster.peer.NodeState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +64,40 @@ class ExternalClusterIT {
 
     private static int follower() {
         return (nodes.leader() + 1) % ExternalNodes.COUNT;
+    }
+
+    @Test
+    void thePastIsRestoredAndTheEnginesAreCompared() throws Exception {
+        BackupClient backups = new BackupClient(nodes.uiPort(follower()));
+        VariedTables tables = new VariedTables(new Random(3), choice.isMySql());
+        try (Connection connection = nodes.connect(nodes.leader());
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE DATABASE varied CHARSET utf8mb4");
+            statement.execute("USE varied");
+            for (String sql : tables.definitions()) {
+                statement.execute(sql);
+            }
+            backups.run("/v1/backups", "");
+            for (int i = 0; i < 30; i++) {
+                statement.execute(tables.changeOfRows());
+            }
+            String seq = Engines.column(statement, "SELECT @@shareddb_seq").get(0);
+            List<String> expected = DatabaseState.of(connection, "varied");
+
+            for (String mistake : List.of("DELETE FROM types", "DROP TABLE types")) {
+                statement.execute(mistake);
+                backups.rollBack(seq, "varied");
+                assertThat(DatabaseState.of(connection, "varied")).containsExactlyElementsOf(expected);
+            }
+            assertThat(backups.api()
+                            .get("/v1/transactions?table=varied.types")
+                            .json()
+                            .path("items"))
+                    .isNotEmpty();
+            JsonNode check = backups.run("/v1/check", "{}");
+            assertThat(check.path("outcome").asText()).as("%s", check).isEqualTo("equal");
+            statement.execute("DROP DATABASE varied");
+        }
     }
 
     @Test

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("io.shareddb.server.endtoend.EngineChoice#present")
 class ExternalEngineIT {
-    static final String PASSWORD = "external";
+    static final String PASSWORD = Cluster.PASSWORD;
 
     /** How late the last engine is after its node, in seconds. */
     private static final long LATE = Long.getLong("shareddb.test.late", 3);

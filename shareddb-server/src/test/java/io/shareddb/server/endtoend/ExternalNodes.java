@@ -25,6 +25,7 @@ final class ExternalNodes implements AutoCloseable {
     static final int COUNT = 3;
     static final Duration LONG = Duration.ofMinutes(2);
 
+    private final EngineChoice choice;
     private final Path directory;
     private final int firstPort = FreePorts.block(4 * COUNT);
     private final List<ExternalServer> engines = new ArrayList<>();
@@ -37,6 +38,7 @@ final class ExternalNodes implements AutoCloseable {
      * @param options for each engine
      */
     ExternalNodes(EngineChoice choice, Path data, Path directory, List<String> options) throws IOException {
+        this.choice = choice;
         this.directory = directory;
         int port = FreePorts.block(COUNT);
         for (int i = 0; i < COUNT; i++) {
@@ -69,6 +71,7 @@ final class ExternalNodes implements AutoCloseable {
                         firstPort + 4 * node,
                         engine(node).port())
                 .peers("127.0.0.1:" + (firstPort + 2), "127.0.0.1:" + (firstPort + 6), "127.0.0.1:" + (firstPort + 10));
+        choice.manage(builder); // for scratch engines
         settings.forEach(builder::set);
         nodes[node] = builder.start();
     }
@@ -131,6 +134,10 @@ final class ExternalNodes implements AutoCloseable {
         try (Connection connection = engine(node).connect()) {
             return Engines.content(connection);
         }
+    }
+
+    int uiPort(int node) {
+        return firstPort + 4 * node + 1;
     }
 
     /** A client's connection. */
