@@ -1,6 +1,7 @@
 package io.shareddb.server;
 
 import io.shareddb.api.check.CheckedEngine;
+import io.shareddb.api.check.UncheckedDefinitions;
 import io.shareddb.api.cluster.HttpPeerClient;
 import io.shareddb.cluster.discovery.Discovery;
 import io.shareddb.cluster.member.LocalNode;
@@ -96,6 +97,7 @@ final class ClusterMember implements AutoCloseable {
     private final MemberDirectory directory;
     private final ReplicatedLog log;
     private final LogArchive archive;
+    private final UncheckedDefinitions unchecked;
     private final NodeHistory nodeHistory;
     private final Optional<EngineReplication> side;
     private final PeerStatusPoller poller;
@@ -155,6 +157,8 @@ final class ClusterMember implements AutoCloseable {
         Leadership leadership = new Leadership(local, replacement, failed);
         Files.createDirectories(layout.archive());
         archive = opened.add("archive", new LogArchive(layout.archive(), ManagedEngine.families(), log, leadership));
+        unchecked = new UncheckedDefinitions(store);
+        engine.ifPresent(process -> archive.onDefinition(unchecked::add));
         side = engine.map(process ->
                 opened.add("engine side", new EngineReplication(config, process, id, log, archive, transport.loop())));
         poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, this::heard);
@@ -444,8 +448,8 @@ final class ClusterMember implements AutoCloseable {
 
     /** Empty on a witness. */
     Optional<CheckedEngine> checkedEngine() {
-        return side.map(with ->
-                new CheckedEngine(with.engine(), archive, with.relay().gate(), donors -> allowedDonors = donors));
+        return side.map(with -> new CheckedEngine(
+                with.engine(), archive, with.relay().gate(), donors -> allowedDonors = donors, unchecked));
     }
 
     MembershipManager keeper() {

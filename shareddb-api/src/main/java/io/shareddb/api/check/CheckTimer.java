@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /** Starts scheduled checks on the leader, and watches this node's part in any check. Thread-safe. */
 public final class CheckTimer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CheckTimer.class);
+    private static final int THREADS = 2; // one may be busy with a check
     private static final int WATCH_MILLIS = 250;
     private static final int SCHEDULE_MILLIS = 2000;
 
@@ -31,9 +32,9 @@ public final class CheckTimer implements AutoCloseable {
     private final ClusterMonitor monitor;
     private final OperationEndpoints operations;
     private final Clock clock;
-    private final ScheduledExecutorService thread;
+    private final ScheduledExecutorService threads;
 
-    /** Starts its thread. */
+    /** Starts its threads. */
     public CheckTimer(
             SelfCheck check,
             Supplier<CheckSchedule> schedule,
@@ -45,13 +46,15 @@ public final class CheckTimer implements AutoCloseable {
         this.monitor = monitor;
         this.operations = operations;
         this.clock = clock;
-        thread = Executors.newSingleThreadScheduledExecutor(task -> {
+        threads = Executors.newScheduledThreadPool(THREADS, task -> {
             Thread named = new Thread(task, monitor.own().name() + "-check-timer");
             named.setDaemon(true);
             return named;
         });
         every(WATCH_MILLIS, check.participant()::watch);
         every(SCHEDULE_MILLIS, this::startIfDue);
+        DefinitionCheck definitions = new DefinitionCheck(check);
+        every(SCHEDULE_MILLIS, () -> checkDefinitions(definitions));
     }
 
     private void every(int millis, Runnable task) {
@@ -62,25 +65,36 @@ public final class CheckTimer implements AutoCloseable {
                 log.debug("the self-check's timer tries again: {}", e.toString());
             }
         };
-        var unused = thread.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
+        var unused = threads.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     private void startIfDue() {
         CheckSchedule now = schedule.get();
-        boolean leads = monitor.node(monitor.own().id().value())
-                .filter(node -> node.role().equals("leader"))
-                .isPresent();
-        if (leads
-                && now.interval().filter(this::hasPassed).isPresent()
-                && check.preview(now.repair()).allowed()) {
-            Request request = new Request(Round.COORDINATOR, Map.of(), Map.of(), InputStream.nullInputStream());
-            operations.start(
-                    request,
-                    SelfCheck.KIND,
-                    "Scheduled self-check",
-                    null,
-                    progress -> check.run(now.repair(), progress));
+        if (mayStart() && now.interval().filter(this::hasPassed).isPresent()) {
+            start("Scheduled self-check", now.repair());
         }
+    }
+
+    /** A repair needs a node that is sound in everything, which only a full check finds. */
+    private void checkDefinitions(DefinitionCheck definitions) {
+        CheckSchedule now = schedule.get();
+        if (definitions.look(now.ddlDelay().filter(delay -> mayStart())) && now.repair()) {
+            start("Self-check with repair", true);
+        }
+    }
+
+    /** A former leader may still coordinate a repair. */
+    private boolean mayStart() {
+        return monitor.node(monitor.own().id().value())
+                        .filter(node -> node.role().equals("leader"))
+                        .isPresent()
+                && check.preview(false).allowed()
+                && !monitor.runsElsewhere(SelfCheck.KIND);
+    }
+
+    private void start(String title, boolean repair) {
+        Request request = new Request(Round.COORDINATOR, Map.of(), Map.of(), InputStream.nullInputStream());
+        operations.start(request, SelfCheck.KIND, title, null, progress -> check.run(repair, progress));
     }
 
     /**
@@ -94,6 +108,7 @@ public final class CheckTimer implements AutoCloseable {
         }
         ClusterEvent last = events.stream()
                 .filter(event -> event.kind().equals(SelfCheck.KIND))
+                .filter(event -> !event.text().startsWith(DefinitionCheck.TITLE))
                 .findFirst()
                 .orElse(events.get(events.size() - 1));
         Stream<String> starts = monitor.operations().stream()
@@ -106,7 +121,7 @@ public final class CheckTimer implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        threads.shutdownNow();
         check.participant().close();
     }
 }

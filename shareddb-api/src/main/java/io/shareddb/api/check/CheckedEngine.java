@@ -13,4 +13,8 @@ import java.util.function.Consumer;
  * @param restrictDonors takes the member ids of the only nodes that a reseed may copy from; none: any node
  */
 public record CheckedEngine(
-        EngineProcess process, TransactionArchive archive, RelayGate gate, Consumer<Set<String>> restrictDonors) {}
+        EngineProcess process,
+        TransactionArchive archive,
+        RelayGate gate,
+        Consumer<Set<String>> restrictDonors,
+        UncheckedDefinitions unchecked) {}

@@ -44,6 +44,7 @@ final class Comparison {
     private static final int MAX_SEARCHED = 10;
 
     private final Function<List<NodeView>, Round> rounds;
+    private final CheckScope scope;
     private final Progress progress;
     private final String leader;
     private final int electorate;
@@ -62,7 +63,8 @@ final class Comparison {
         void run(Round round, long seq) throws NodeException, InterruptedException;
     }
 
-    Comparison(ClusterView cluster, Function<List<NodeView>, Round> rounds, Progress progress) {
+    Comparison(ClusterView cluster, CheckScope scope, Function<List<NodeView>, Round> rounds, Progress progress) {
+        this.scope = scope;
         this.rounds = rounds;
         this.progress = progress;
         for (NodeView node : withData(cluster)) {
@@ -167,6 +169,7 @@ final class Comparison {
         for (NodeView node : nodes) {
             objects.addAll(round.ask(node.id(), new Step.ListObjects(), new TypeReference<List<DatabaseObject>>() {}));
         }
+        objects.removeIf(object -> !scope.includes(object));
         tables = (int)
                 objects.stream().filter(object -> object.kind().equals("table")).count();
         progress.phase("Comparing " + count(tables, "table") + " at seq " + seq);
@@ -240,7 +243,10 @@ final class Comparison {
     /** Engines of different series write equal definitions in different ways. */
     private Map<DatabaseObject, Ballot> vote(Round round, List<DatabaseObject> objects)
             throws NodeException, InterruptedException {
-        Map<String, List<Fingerprint>> answers = round.askAll(new Step.Fingerprints(objects), new TypeReference<>() {});
+        List<DatabaseObject> withRows =
+                objects.stream().filter(scope::includesRows).toList();
+        Map<String, List<Fingerprint>> answers =
+                round.askAll(new Step.Fingerprints(objects, withRows), new TypeReference<>() {});
         Map<DatabaseObject, Ballot> ballots = new LinkedHashMap<>();
         for (int i = 0; i < objects.size(); i++) {
             Map<String, Fingerprint> votes = new TreeMap<>();

@@ -27,8 +27,9 @@ final class Participant implements AutoCloseable {
      *
      * @param number of the step in its session, from 1
      * @param step null: only keeps the session alive
+     * @param checkedSeq if positive, the call belongs to no session and says how far schema changes were compared
      */
-    record Call(String session, int number, @Nullable Step step) {}
+    record Call(String session, int number, @Nullable Step step, long checkedSeq) {}
 
     Participant(Supplier<Optional<CheckedEngine>> engine, ManagementService service) {
         this.engine = engine;
@@ -37,6 +38,10 @@ final class Participant implements AutoCloseable {
 
     /** Blocks for a second at most. Answers 200 with the result, or 204 while there is none. */
     Response.Whole answer(Call call) throws InterruptedException {
+        if (call.checkedSeq() > 0) {
+            engine.get().ifPresent(own -> own.unchecked().checkedUpTo(call.checkedSeq()));
+            return Response.nothing();
+        }
         Optional<Future<Object>> running = accept(call);
         try {
             return running.isEmpty()

@@ -90,7 +90,7 @@ final class Round implements AutoCloseable {
         Map<String, T> results = new TreeMap<>();
         Predicate<String> pending = asked.and(node -> !results.containsKey(node));
         while (members.keySet().stream().anyMatch(pending)) {
-            for (var answer : send(node -> new Participant.Call(id, number, pending.test(node) ? step : null))
+            for (var answer : send(node -> new Participant.Call(id, number, pending.test(node) ? step : null, 0))
                     .entrySet()) {
                 try {
                     ForwardedResponse response = answer.getValue().get(); // requests have a time limit
@@ -114,9 +114,9 @@ final class Round implements AutoCloseable {
         Map<String, Future<ForwardedResponse>> answers = new LinkedHashMap<>();
         members.forEach((node, member) -> {
             if (!member.equals(requests.own())) {
-                byte[] body = JsonResponses.json(calls.apply(node));
-                ForwardedRequest request = new ForwardedRequest("POST", "/v1/check/steps", Map.of(), COORDINATOR, body);
-                answers.put(node, requests.send(member, request).toCompletableFuture());
+
+                answers.put(
+                        node, requests.send(member, request(calls.apply(node))).toCompletableFuture());
             }
         });
         for (String node : members.keySet()) {
@@ -125,6 +125,20 @@ final class Round implements AutoCloseable {
             }
         }
         return answers;
+    }
+
+    /** Tells the other nodes that schema changes up to {@code seq} were compared. Does not wait. */
+    static void announceChecked(List<NodeView> nodes, NodeRequests requests, long seq) {
+        for (NodeView node : nodes) {
+            NodeId member = new NodeId(node.memberId());
+            if (!member.equals(requests.own())) {
+                var unused = requests.send(member, request(new Participant.Call("", 0, null, seq)));
+            }
+        }
+    }
+
+    private static ForwardedRequest request(Participant.Call call) {
+        return new ForwardedRequest("POST", "/v1/check/steps", Map.of(), COORDINATOR, JsonResponses.json(call));
     }
 
     private Future<ForwardedResponse> answerHere(Participant.Call call) throws InterruptedException {
@@ -141,7 +155,7 @@ final class Round implements AutoCloseable {
     @Override
     public void close() {
         try {
-            send(node -> new Participant.Call(id, Participant.END, null));
+            send(node -> new Participant.Call(id, Participant.END, null, 0));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -38,6 +37,7 @@ public final class SelfCheck {
     static final String KIND = ClusterEvent.CHECK;
 
     private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
+    private static final String TITLE = "The self-check";
     private static final Duration SETTLES = Duration.ofSeconds(30);
 
     private final ClusterMonitor monitor;
@@ -46,7 +46,8 @@ public final class SelfCheck {
     private final Participant participant;
     private final StateStore store;
     private final Clock clock;
-    private final AtomicBoolean running = new AtomicBoolean();
+    private final Supplier<Optional<CheckedEngine>> engine;
+    private final CheckTurn turn = new CheckTurn();
 
     /**
      * Nothing runs yet.
@@ -61,6 +62,7 @@ public final class SelfCheck {
             NodeRequests nodes,
             StateStore store,
             Clock clock) {
+        this.engine = engine;
         this.monitor = monitor;
         this.changes = new ClusterChanges(service, monitor);
         this.nodes = nodes;
@@ -78,7 +80,7 @@ public final class SelfCheck {
         long serving = Comparison.withData(monitor.view()).stream()
                 .filter(NodeView::healthy)
                 .count();
-        if (running.get()) {
+        if (turn.isTaken()) {
             return checks.error("A check is running already.").build();
         }
         if (serving < 2) {
@@ -91,29 +93,57 @@ public final class SelfCheck {
 
     /** Returns the result of the operation. Everybody may read that, so it has no names of tables and no values. */
     Map<String, String> run(boolean repair, Progress progress) throws Exception {
-        if (!running.compareAndSet(false, true)) {
+        if (!turn.take()) {
             throw new ProblemException(Problem.conflict("A check is running already."));
         }
         try {
-            Comparison comparison = new Comparison(monitor.view(), this::round, progress);
+            Optional<UncheckedDefinitions.Batch> covered = unchecked().flatMap(UncheckedDefinitions::batch);
+            Comparison comparison = new Comparison(monitor.view(), CheckScope.EVERYTHING, this::round, progress);
             CheckReport report = comparison.run(clock);
-            publish(report);
+            publish(TITLE, report);
+            if (covered.isPresent() && report.skipped().isEmpty()) {
+                markChecked(covered.get().seq());
+            }
             if (repair && !report.differences().isEmpty()) {
                 report = repair(comparison, report, progress);
-                publish(report);
+                publish(TITLE, report);
             }
             return Map.of("outcome", report.outcome(), "summary", report.summary(), "endedAt", report.endedAt());
         } catch (ProblemException | ExecutionException | TimeoutException e) {
-            monitor.happened(
-                    KIND,
-                    "warn",
-                    null,
-                    "The self-check failed",
-                    String.valueOf(Failures.cause(e).getMessage()));
+            failed(TITLE, e);
             throw e;
         } finally {
-            running.set(false);
+            turn.release();
         }
+    }
+
+    /** Is interrupted when somebody starts a check. */
+    CheckReport compareInBackground(CheckScope scope) throws InterruptedException {
+        turn.enterBackground();
+        try {
+            return new Comparison(monitor.view(), scope, this::round, Progress.NONE).run(clock);
+        } finally {
+            turn.leaveBackground();
+        }
+    }
+
+    Optional<UncheckedDefinitions> unchecked() {
+        return engine.get().map(CheckedEngine::unchecked);
+    }
+
+    /** A node that misses this compares again when it leads. */
+    void markChecked(long seq) {
+        unchecked().ifPresent(own -> own.checkedUpTo(seq));
+        Round.announceChecked(Comparison.withData(monitor.view()), nodes, seq);
+    }
+
+    void failed(String title, Exception e) {
+        monitor.happened(
+                KIND,
+                "warn",
+                null,
+                title + " failed",
+                String.valueOf(Failures.cause(e).getMessage()));
     }
 
     private Round round(List<NodeView> members) {
@@ -148,7 +178,8 @@ public final class SelfCheck {
             }
         }
         progress.cancellable(true);
-        CheckReport again = new Comparison(awaitHealthy(found.nodes()), this::round, progress).run(clock);
+        CheckReport again =
+                new Comparison(awaitHealthy(found.nodes()), CheckScope.EVERYTHING, this::round, progress).run(clock);
         Set<String> unverified =
                 again.skipped().stream().map(CheckReport.Skipped::name).collect(Collectors.toSet());
         boolean verified = again.differences().isEmpty()
@@ -174,23 +205,23 @@ public final class SelfCheck {
         }
     }
 
-    private void publish(CheckReport report) {
+    void publish(String title, CheckReport report) {
         try {
             store.write(KIND, ClusterJson.mapper().writeValueAsString(report));
         } catch (IOException | StateException e) {
             log.warn("the report of the self-check cannot be saved: {}", e.toString());
         }
         switch (report.outcome()) {
-            case "different" -> tell("error", "found differences", report);
-            case "incomplete" -> tell("warn", "could not compare everything", report);
-            case "repaired" -> tell("info", "repaired the differences", report);
-            default -> tell("info", "found no difference", report);
+            case "different" -> tell("error", title + " found differences", report);
+            case "incomplete" -> tell("warn", title + " could not compare everything", report);
+            case "repaired" -> tell("info", title + " repaired the differences", report);
+            default -> tell("info", title + " found no difference", report);
         }
     }
 
     private void tell(String level, String what, CheckReport report) {
-        log.info("self-check {}: {}", what, report.summary());
-        monitor.happened(KIND, level, null, "The self-check " + what, report.summary());
+        log.info("{}: {}", what, report.summary());
+        monitor.happened(KIND, level, null, what, report.summary());
     }
 
     /** Of the last check that this node coordinated. */

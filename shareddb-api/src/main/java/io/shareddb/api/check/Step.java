@@ -79,12 +79,12 @@ sealed interface Step {
     }
 
     /** Returns one for each object, in order. */
-    record Fingerprints(List<DatabaseObject> objects) implements Step {
+    record Fingerprints(List<DatabaseObject> objects, List<DatabaseObject> withRows) implements Step {
         @Override
         public Object run(CheckSession session) throws IOException {
             List<Fingerprint> all = new ArrayList<>();
             for (DatabaseObject object : objects) {
-                all.add(session.view().fingerprint(object));
+                all.add(session.view().fingerprint(object, withRows.contains(object)));
             }
             return all;
         }

@@ -78,12 +78,16 @@ public final class ClusterMonitor implements AutoCloseable {
     /** What another node said last. */
     private record Peer(NodeReport report, double roundTripMillis, String lastEvent, long nanos) {
         List<Operation> operations() {
-            boolean silent = System.nanoTime() - nanos > SILENT_NANOS;
+            boolean silent = isSilent();
             return report.operations().stream()
                     .map(operation -> silent && operation.running()
                             ? operation.at("The node that does this does not answer")
                             : operation)
                     .toList();
+        }
+
+        boolean isSilent() {
+            return System.nanoTime() - nanos > SILENT_NANOS;
         }
     }
 
@@ -367,6 +371,14 @@ public final class ClusterMonitor implements AutoCloseable {
         peers.values().forEach(peer -> all.addAll(peer.operations()));
         all.sort(Comparator.comparing(Operation::startedAt).reversed());
         return all;
+    }
+
+    /** Whether another node runs an operation of {@code kind}, and still answers. */
+    public boolean runsElsewhere(String kind) {
+        return peers.values().stream()
+                .filter(peer -> !peer.isSilent())
+                .flatMap(peer -> peer.operations().stream())
+                .anyMatch(operation -> operation.running() && operation.kind().equals(kind));
     }
 
     /** Tells of something that this node has done. */

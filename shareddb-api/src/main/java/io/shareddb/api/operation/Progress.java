@@ -2,6 +2,18 @@ package io.shareddb.api.operation;
 
 /** Where an operation tells how far it is. Thread-safe, does not block. */
 public interface Progress {
+    /** Tells nobody. */
+    Progress NONE = new Progress() {
+        @Override
+        public void phase(String text) {}
+
+        @Override
+        public void percent(double done) {}
+
+        @Override
+        public void cancellable(boolean now) {}
+    };
+
     /** What it is at from now on, for people. */
     void phase(String text);
 

@@ -25,11 +25,11 @@ final class AccountStatements {
     /**
      * @param whole a transaction, its GTID event first; null for one that is too large to be a statement alone
      */
-    static boolean mayBeIn(@Nullable Fragment whole) {
+    static boolean mayBeIn(@Nullable ByteBuffer whole) {
         if (whole == null) {
             return false;
         }
-        ByteBuffer all = whole.events().order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer all = whole.duplicate().order(ByteOrder.LITTLE_ENDIAN);
         if (all.remaining() < HEADER_BYTES) {
             return false;
         }

@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +53,8 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     private final List<Gtid> inEntry = new ArrayList<>(); // transactions of the entry that is being applied
     private long transactionsSinceCheckpoint;
     private long bytesSinceCheckpoint;
+
+    private final List<Consumer<LoggedDefinition>> definitionListeners = new CopyOnWriteArrayList<>();
 
     private volatile Committed committed;
     private volatile long accountsSeq;
@@ -111,9 +116,12 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
             transactionsSinceCheckpoint++;
             bytesSinceCheckpoint += transaction.eventBytes();
             inEntry.add(transaction.gtid());
-            if (AccountStatements.mayBeIn(transaction.whole())) {
+            Fragment whole = transaction.whole();
+            ByteBuffer events = whole == null ? null : whole.events(); // decompresses
+            if (AccountStatements.mayBeIn(events)) {
                 accountsSeq = transaction.seq();
             }
+            announceDefinition(transaction.seq(), events);
         });
         boolean opened = history.epoch() != epochBefore || history.opening() != openingBefore;
         publish(opened);
@@ -129,6 +137,18 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         }
         if (opened && history.epoch() != epochBefore) {
             commits.end();
+        }
+    }
+
+    private void announceDefinition(long seq, @Nullable ByteBuffer whole) {
+        if (whole == null || definitionListeners.isEmpty()) {
+            return;
+        }
+        try {
+            LoggedDefinition.in(seq, whole)
+                    .ifPresent(definition -> definitionListeners.forEach(each -> each.accept(definition)));
+        } catch (RuntimeException e) { // the text is a client's, and must not stop the log
+            logger.warn("a definition could not be examined: seq={}", seq, e);
         }
     }
 
@@ -249,6 +269,11 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      */
     public long accountsSeq() {
         return accountsSeq;
+    }
+
+    /** Calls {@code each} on the log's thread, before anybody hears of the commit. It must not block. */
+    public void onDefinition(Consumer<LoggedDefinition> each) {
+        definitionListeners.add(each);
     }
 
     /** The sequence number of {@code gtid} if it is one of the last 65,536 transactions, else 0. Does not block. */

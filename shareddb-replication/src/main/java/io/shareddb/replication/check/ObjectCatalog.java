@@ -114,14 +114,15 @@ final class ObjectCatalog {
         return found.isEmpty() ? "" : found.get(0).get(0);
     }
 
-    /** Generated columns are left out unless they belong to the key: they may depend on the time of the read. */
+    /** Virtual columns are left out unless they belong to the key: they may depend on the time of the read. */
     Scan scan(DatabaseObject table) throws IOException {
         Columns.Builder columns = new Columns.Builder();
         List<String> names = new ArrayList<>();
         int keyColumns = 0;
         for (List<String> row : rows(
                 "SELECT column_name, data_type, column_key FROM information_schema.columns" + TABLE
-                        + " AND (IFNULL(generation_expression, '')='' OR column_key='PRI')"
+                        + " AND (IFNULL(generation_expression, '')='' OR column_key='PRI'"
+                        + " OR (extra LIKE '%%STORED%%' AND generation_expression NOT IN ('ROW START', 'ROW END')))"
                         + " ORDER BY column_key<>'PRI', ordinal_position",
                 table)) {
             names.add(row.get(0));

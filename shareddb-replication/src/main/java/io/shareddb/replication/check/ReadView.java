@@ -117,10 +117,13 @@ public final class ReadView implements AutoCloseable {
         return catalog.list(access.managed());
     }
 
-    /** Reads all of {@code object}. An error of the engine becomes part of the result. */
-    public Fingerprint fingerprint(DatabaseObject object) throws IOException {
+    /** Reads {@code object}. An error of the engine becomes part of the result. */
+    public Fingerprint fingerprint(DatabaseObject object, boolean withRows) throws IOException {
         try {
             String definition = catalog.definition(object);
+            if (!withRows) {
+                return new Fingerprint(definition, Checksum.EMPTY, true, "");
+            }
             String storage = catalog.storageEngine(object);
             Checksum content = STORED.contains(storage)
                     ? checksums(object, Buckets.ALL, 0).getOrDefault(0L, Checksum.EMPTY)

@@ -15,10 +15,14 @@ public final class CheckConfig {
 
     static CheckSchedule read(SettingReader reader) {
         return new CheckSchedule(
-                reader.text(Setting.CHECK_INTERVAL).equals("off")
-                        ? Optional.empty()
-                        : Optional.of(
-                                reader.duration(Setting.CHECK_INTERVAL, Duration.ofSeconds(1), Duration.ofDays(365))),
+                unlessOff(reader, Setting.CHECK_INTERVAL),
+                unlessOff(reader, Setting.CHECK_DDL_DELAY),
                 reader.flag(Setting.CHECK_REPAIR));
+    }
+
+    private static Optional<Duration> unlessOff(SettingReader reader, Setting setting) {
+        return reader.text(setting).equals("off")
+                ? Optional.empty()
+                : Optional.of(reader.duration(setting, Duration.ofSeconds(1), Duration.ofDays(365)));
     }
 }

@@ -58,6 +58,7 @@ public enum Setting {
             "off",
             "silence after which a voter is removed, if CLUSTER_SIZE voters are left without it and more than half of them live"),
     CHECK_INTERVAL("7d", "time between self-checks, which compare the data of all nodes; or off"),
+    CHECK_DDL_DELAY("1m", "time after a schema change until what it touched is compared on all nodes; or off"),
     CHECK_REPAIR("false", "whether a scheduled self-check reseeds nodes that differ from the majority"),
     LEADER_TIMEOUT("1s", "silence after which a leader is given up; a lost connection is noticed sooner"),
     DISCOVERY(
@@ -144,6 +145,7 @@ public enum Setting {
             WHITELIST,
             READ_CONSISTENCY,
             CHECK_INTERVAL,
+            CHECK_DDL_DELAY,
             CHECK_REPAIR,
             MAX_CONNECTIONS,
             MAX_CONNECTIONS_PER_ADDRESS,
