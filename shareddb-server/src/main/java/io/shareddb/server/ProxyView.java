@@ -21,6 +21,7 @@ import io.shareddb.server.cluster.LocalEngine;
 import io.shareddb.server.cluster.NodeNumber;
 import io.shareddb.server.history.NodeHistory;
 import io.shareddb.server.management.EngineMonitor;
+import io.shareddb.server.programs.StoredPrograms;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +42,8 @@ final class ProxyView implements ClusterAccess, CommitGate {
 
     private final NodeId own;
     private final RestoreFence fence = new RestoreFence();
+    private final StoredPrograms programs =
+            new StoredPrograms(() -> running().flatMap(ProxyView::place).map(EngineAccess::administration));
     private final List<Consumer<RoleView>> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable ClusterMember member;
 
@@ -51,6 +54,12 @@ final class ProxyView implements ClusterAccess, CommitGate {
     /** The node is a member from now on. */
     void joined(ClusterMember joined) {
         member = joined;
+        joined.archive().onDefinition(definition -> programs.defined(definition.sql()));
+        joined.role().addListener(view -> {
+            if (!view.writable()) {
+                programs.invalidate(); // the engine may get a copy before it leads again
+            }
+        });
         joined.role().addListener(view -> listeners.forEach(listener -> listener.accept(view)));
     }
 
@@ -58,6 +67,11 @@ final class ProxyView implements ClusterAccess, CommitGate {
     public RoleView role() {
         ClusterMember joined = member;
         return joined == null ? FORMING : joined.role().view();
+    }
+
+    @Override
+    public Optional<StoredPrograms> programs() {
+        return Optional.of(programs);
     }
 
     RestoreFence fence() {

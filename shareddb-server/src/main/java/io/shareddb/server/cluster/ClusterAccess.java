@@ -4,6 +4,7 @@ import io.shareddb.cluster.role.RoleView;
 import io.shareddb.replication.archive.LogArchive;
 import io.shareddb.replication.restore.RestoreFence;
 import io.shareddb.server.history.NodeHistory;
+import io.shareddb.server.programs.StoredPrograms;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -59,6 +60,11 @@ public interface ClusterAccess {
 
     /** Why this node, leading, must execute no more writes for now, in words for a client; empty: it may. */
     Optional<String> writesRefused();
+
+    /** Those of this node's engine; empty where they are not examined. */
+    default Optional<StoredPrograms> programs() {
+        return Optional.empty();
+    }
 
     /** Empty where nothing is ever restored. */
     default Optional<RestoreFence> restoreFence() {

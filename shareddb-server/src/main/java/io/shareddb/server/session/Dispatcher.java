@@ -5,6 +5,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.replication.restore.RestoreFence;
 import io.shareddb.server.access.ApiLogin;
 import io.shareddb.server.access.SessionLogin;
@@ -12,10 +13,12 @@ import io.shareddb.server.backend.Backend;
 import io.shareddb.server.backend.ConnectionRole;
 import io.shareddb.server.backend.InternalQuery;
 import io.shareddb.server.error.ProxyErrors;
+import io.shareddb.server.programs.StoredPrograms;
 import io.shareddb.server.routing.Statement.Kind;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -107,6 +110,7 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         } else {
             stepping = true;
             if (!preparation.begin(backend, request, session.state())
+                    && !awaitsPrograms(request, backend)
                     && !session.tokens().prepare(request, backend, this::stepped)) {
                 stepping = false;
                 wait.stop();
@@ -167,6 +171,25 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         } else if (context.cluster().leaderEndpoint().isPresent()) {
             open(ConnectionRole.WRITER, view, request);
         }
+    }
+
+    /** Notes what stored programs may leave; true if they have to be read first. */
+    private boolean awaitsPrograms(Request request, Backend backend) {
+        Optional<StoredPrograms> programs = context.cluster().programs();
+        if (programs.isEmpty() || !backend.route().local() || backend.route().link() != ConnectionRole.WRITER) {
+            return false;
+        }
+        SessionState state = session.state();
+        PreparedStatement prepared = request.form() == ResponseStream.Form.EXECUTION ? request.prepared() : null;
+        Optional<CompletionStage<?>> reading = state.programs()
+                .expect(
+                        programs.get(),
+                        request.statement(),
+                        prepared == null ? request::text : prepared::text,
+                        prepared == null ? state.journal().database() : prepared.database(),
+                        state.backslashEscapes());
+        reading.ifPresent(read -> read.thenRunAsync(this::stepped, loop));
+        return reading.isPresent();
     }
 
     private void stepped() {

@@ -12,6 +12,7 @@ import io.shareddb.server.backend.Backend;
 import io.shareddb.server.backend.ConnectionRole;
 import io.shareddb.server.cluster.CommitResolution;
 import io.shareddb.server.error.ProxyErrors;
+import io.shareddb.server.programs.ProgramState;
 import io.shareddb.server.routing.Statement;
 import io.shareddb.server.statistics.Execution;
 import io.shareddb.server.statistics.SlowStatement;
@@ -158,6 +159,8 @@ final class InFlightCommand implements ResponseStream.Sink {
                     committed = variable.value();
                 } else if (variable.name().equals(SEQ)) {
                     seq = Long.parseLong(variable.value());
+                } else if (variable.name().equals(ProgramState.CHANGED)) {
+                    session.state().programs().announced();
                 } else if (session.context().engine().isFenced(variable.name(), variable.value())) {
                     session.fenced(variable.name());
                     return false;
@@ -274,10 +277,14 @@ final class InFlightCommand implements ResponseStream.Sink {
         long seq = tellsSeq() ? session.context().cluster().history().committedSeq() : 0;
         List<SessionChange> shown =
                 session.isPeer() ? ok.changes() : session.state().tracked().shown(ok.changes());
-        if (seq == 0 && shown.size() == ok.changes().size()) {
+        boolean announces = session.isPeer() && session.state().programs().mayChange();
+        if (seq == 0 && !announces && shown.size() == ok.changes().size()) {
             return Optional.empty();
         }
         List<SessionChange> changes = new ArrayList<>(shown);
+        if (announces) {
+            changes.add(new SessionChange.SystemVariable(ProgramState.CHANGED, "1"));
+        }
         if (seq > 0) {
             changes.add(new SessionChange.SystemVariable(SEQ, Long.toString(seq)));
         }

@@ -13,6 +13,7 @@ import io.shareddb.server.backend.ConnectionRole;
 import io.shareddb.server.cluster.ClusterAccess;
 import io.shareddb.server.cluster.CommittedHistory;
 import io.shareddb.server.error.ProxyErrors;
+import io.shareddb.server.programs.ProgramState;
 import io.shareddb.server.proxy.config.ProxyMetrics;
 import io.shareddb.server.routing.Consistency;
 import io.shareddb.server.routing.ProxyStatement;
@@ -97,6 +98,8 @@ final class ProxyStatements {
             case MIN_SEQ -> Optional.of(Long.toString(session.state().minSeq()));
             case TRACK_SEQ -> Optional.of(session.state().tracked().seq() ? "1" : "0");
             case LAST_ENGINE -> Optional.of(lastEngine());
+            case ProgramState.CHANGED ->
+                Optional.of(Boolean.toString(session.state().programs().isHeld()));
             default -> Optional.empty();
         };
     }

@@ -3,6 +3,7 @@ package io.shareddb.server.session;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.server.backend.ConnectionRole;
+import io.shareddb.server.programs.ProgramState;
 import io.shareddb.server.proxy.config.ProxyMetrics;
 import io.shareddb.server.routing.ClientCharset;
 import io.shareddb.server.routing.Consistency;
@@ -23,6 +24,7 @@ final class SessionState {
     private final SessionSettings journal = new SessionSettings();
     private final PreparedStatements prepared = new PreparedStatements();
     private final TrackedChanges tracked = new TrackedChanges();
+    private final ProgramState programs = new ProgramState();
     private ServerStatus writerStatus = ServerStatus.AUTOCOMMIT;
     private ServerStatus lastStatus = ServerStatus.AUTOCOMMIT;
     private final Set<SessionPin> marks = new HashSet<>(0);
@@ -97,6 +99,7 @@ final class SessionState {
     /** Every statement has to go to the leader's connection. */
     boolean tied() {
         return !marks.isEmpty()
+                || programs.isHeld()
                 || journal.isLong()
                 || journal.autoIsNull()
                 || inTransaction()
@@ -105,7 +108,9 @@ final class SessionState {
 
     /** The leader's connection cannot be replaced by another one. */
     boolean irreplaceable() {
-        return journal.overflowed() || marks.stream().anyMatch(mark -> mark.reason() != Reason.SESSION_STATUS);
+        return journal.overflowed()
+                || programs.isHeld()
+                || marks.stream().anyMatch(mark -> mark.reason() != Reason.SESSION_STATUS);
     }
 
     /**
@@ -171,6 +176,9 @@ final class SessionState {
     Set<String> ties() {
         Set<String> reasons = new TreeSet<>();
         marks.forEach(mark -> reasons.add(mark.reason().label()));
+        if (programs.isHeld()) {
+            reasons.add(Reason.ROUTINE.label());
+        }
         if (journal.isLong()) {
             reasons.add("many_settings");
         }
@@ -308,6 +316,10 @@ final class SessionState {
      */
     record Reported(Map<String, String> variables, boolean stateChanged, boolean explained) {
         static final Reported NOTHING = new Reported(Map.of(), false, false);
+    }
+
+    ProgramState programs() {
+        return programs;
     }
 
     PreparedStatements prepared() {

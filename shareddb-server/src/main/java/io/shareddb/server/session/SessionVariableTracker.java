@@ -2,8 +2,10 @@ package io.shareddb.server.session;
 
 import io.shareddb.replication.engine.SessionDialect;
 import io.shareddb.server.backend.Backend;
+import io.shareddb.server.backend.ConnectionRole;
 import io.shareddb.server.backend.InternalQuery;
 import io.shareddb.server.error.ProxyErrors;
+import io.shareddb.server.programs.ProgramState;
 import io.shareddb.server.routing.Statement;
 import io.shareddb.server.routing.Statement.Kind;
 import io.shareddb.server.routing.Statement.Target;
@@ -69,6 +71,43 @@ final class SessionVariableTracker {
             state.clear(statement);
         }
         locks.addAll(state.locksAfter(statement));
+        settlePrograms(done);
+    }
+
+    private void settlePrograms(InFlightCommand done) {
+        ProgramState programs = state.programs();
+        Statement statement = done.request().statement();
+        if (backend.route().local() && backend.route().link() == ConnectionRole.WRITER && programs.mayChange()) {
+            boolean maySet = done.failed() || done.reported().stateChanged();
+            programs.settleHere(
+                    session.context().cluster().programs().orElseThrow(),
+                    backend.threadId(),
+                    backend.channel(),
+                    maySet,
+                    this::settled);
+        } else if (!backend.route().local() && programs.mustAsk(statement, done.failed())) {
+            askLeaderForPrograms();
+        } else {
+            next();
+        }
+    }
+
+    private void askLeaderForPrograms() {
+        if (!session.links().has(backend)) {
+            settled();
+            return;
+        }
+        session.idleness().active(); // the connection must not be given back meanwhile
+        InternalQuery.run(backend, ProgramState.QUESTION).thenAccept(answer -> {
+            answer.value().ifPresent(state.programs()::told);
+            settled();
+        });
+    }
+
+    private void settled() {
+        if (state.programs().isHeld() && !session.links().has(backend)) {
+            lost();
+        }
         next();
     }
 

@@ -1,6 +1,7 @@
 package io.shareddb.server.session;
 
 import io.shareddb.protocol.packet.SessionChange;
+import io.shareddb.server.programs.ProgramState;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -95,7 +96,7 @@ final class TrackedChanges {
     private boolean shows(SessionChange change) {
         if (change instanceof SessionChange.SystemVariable variable) {
             return variables.contains(variable.name())
-                    || variables.contains(ALL)
+                    || (variables.contains(ALL) && !variable.name().equals(ProgramState.CHANGED))
                     || (seq && variable.name().equals(InFlightCommand.SEQ));
         } else if (change instanceof SessionChange.Schema) {
             return schema;

@@ -1,5 +1,6 @@
 package io.shareddb.server.endtoend;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.shareddb.api.access.LocalClient;
@@ -213,7 +214,15 @@ final class Cluster implements AutoCloseable {
         return (leader() + 1) % NODES;
     }
 
-    static List<Integer> nodes() {
+    /** Lets another node lead, and waits until all follow it. */
+void switchover() throws Exception {
+awaitHealthy(READY);
+Launcher.Outcome outcome = Launcher.run(directory.resolve(".."), "switchover", "node" + (follower() + 1), "--url", "http://127.0.0.1:" + uiPort(0));
+assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+awaitHealthy(READY);
+}
+
+static List<Integer> nodes() {
         return IntStream.range(0, NODES).boxed().toList();
     }
 

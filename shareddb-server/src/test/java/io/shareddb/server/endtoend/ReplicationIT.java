@@ -66,7 +66,9 @@ class ReplicationIT {
         new SelfCheckScenario(cluster, engine, directory).run();
     }
 
-    @Test
+    @Test void whatRoutinesAndTriggersLeaveInASessionIsNotLostSilently() throws Exception { new ProgramStateScenario(cluster).run(); }
+
+@Test
     void rowWrittenThroughAnyNodeIsReadThroughEveryNode() throws Exception {
         try (Connection connection = cluster.connect(cluster.follower(), "");
                 Statement statement = connection.createStatement()) {

@@ -33,8 +33,8 @@ record SelfCheckScenario(Cluster cluster, EngineChoice engine, Path directory) {
         assertThat(cluster.leader()).isNotEqualTo(leader);
         Poll.until("the warning is gone", LIMIT, () -> !health().contains("self-check"));
         assertThat(api().send("POST", "/v1/check/steps", "{}").status()).isEqualTo(403);
+        schemaChangeInARoutineIsChecked();
         scheduleStartsACheck();
-schemaChangeInARoutineIsChecked();
     }
 
     private void fill() throws SQLException {
@@ -116,35 +116,48 @@ schemaChangeInARoutineIsChecked();
     }
 
     /** The leader divides more exactly than the followers, and no proxy sees it. Another node has to report it. */
-private void schemaChangeInARoutineIsChecked() throws Exception {
-awaitAllHealthy();
-int former = cluster.leader();
-assertThat(api().send("PATCH", "/v1/config", "{'CHECK_DDL_DELAY':'off'}").status()).isEqualTo(200);
-execute("CREATE TABLE a (id INT PRIMARY KEY)", "CREATE TABLE b LIKE a", "INSERT INTO a VALUES (1)", "INSERT INTO b VALUES (1)",
-"""
+    private void schemaChangeInARoutineIsChecked() throws Exception {
+        awaitAllHealthy();
+        int former = cluster.leader();
+        assertThat(api().send("PATCH", "/v1/config", "{'CHECK_DDL_DELAY':'off'}")
+                        .status())
+                .isEqualTo(200);
+        execute(
+                "CREATE TABLE a (id INT PRIMARY KEY)",
+                "CREATE TABLE b LIKE a",
+                "INSERT INTO a VALUES (1)",
+                "INSERT INTO b VALUES (1)",
+                """
                 CREATE PROCEDURE migrate() BEGIN
                   SET div_precision_increment = 12;
                   ALTER TABLE a ADD third VARCHAR(40) DEFAULT (id / 3);
                   ALTER TABLE b ADD third VARCHAR(40) AS (id / 3) STORED;
                   RENAME TABLE b TO c;
-                END""", "CALL migrate()");
-Launcher.Outcome moved = Launcher.run(directory, "switchover", "node" + (cluster.follower() + 1), "--url", "http://127.0.0.1:" + cluster.uiPort(0));
-assertThat(moved.exitCode()).as(moved.output()).isZero();
-awaitAllHealthy();
-assertThat(api().send("PATCH", "/v1/config", "{'CHECK_DDL_DELAY':'1s'}").status()).isEqualTo(200);
-Poll.until("the health warns", LIMIT, () -> health().contains("self-check"));
-JsonNode report = api().get("/v1/check").json();
-assertThat(report.path("differences")).extracting(one -> one.path("name").asText()).containsExactly("checked.a", "checked.c");
-assertThat(report.path("summary").asText()).contains("node" + (former + 1));
-execute("DROP TABLE a, c");
-}
+                END""",
+                "CALL migrate()");
+        cluster.switchover();
+        awaitAllHealthy();
+        assertThat(api().send("PATCH", "/v1/config", "{'CHECK_DDL_DELAY':'1s'}").status())
+                .isEqualTo(200);
+        Poll.until("the health warns", LIMIT, () -> health().contains("self-check"));
+        JsonNode report = api().get("/v1/check").json();
+        assertThat(report.path("differences"))
+                .extracting(one -> one.path("name").asText())
+                .containsExactly("checked.a", "checked.c");
+        assertThat(report.path("summary").asText()).contains("node" + (former + 1));
+        execute("DROP TABLE a, c");
+    }
 
-private void execute(String... statements) throws SQLException {
-try (Connection connection = cluster.connect(cluster.leader(), "checked"); Statement statement = connection.createStatement()) {
-for (String sql : statements) { statement.execute(sql); }
-}}
+    private void execute(String... statements) throws SQLException {
+        try (Connection connection = cluster.connect(cluster.leader(), "checked");
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
 
-private void tamper(int node, String... statements) throws Exception {
+    private void tamper(int node, String... statements) throws Exception {
         try (Connection connection = cluster.connectEngine(node);
                 Statement statement = connection.createStatement()) {
             boolean locked = engine.isMySql()
@@ -168,10 +181,10 @@ private void tamper(int node, String... statements) throws Exception {
                 "the leader knows that all are healthy",
                 LIMIT,
                 () -> api().send("POST", "/v1/check?dryRun=true", "{}").text().contains("3 nodes"));
-}
+    }
 
-private JsonNode check(boolean repair) throws Exception {
-awaitAllHealthy();
+    private JsonNode check(boolean repair) throws Exception {
+        awaitAllHealthy();
         ApiClient.Answer started = api().send("POST", "/v1/check", "{'repair':" + repair + "}");
         assertThat(started.status()).as(started.text()).isEqualTo(202);
         String path = "/v1/operations/" + started.json().at("/operation/id").asText();
