@@ -235,7 +235,7 @@ class AdoptionIT {
     private ExternalServer engine(EngineBinaries binaries, Path data, String name, int port) throws IOException {
         List<String> options = binaries.product() == EngineBinaries.Product.MARIADB
                 ? ExternalServer.DOCUMENTED.subList(0, 1) // log_bin, which alone is required
-                : List.of();
+                : ExternalServer.DOCUMENTED_MYSQL;
         ExternalServer engine = new ExternalServer(binaries, data, directory.resolve(name), port, options);
         engines.add(engine);
         return engine;

@@ -116,9 +116,8 @@ class ContainerEngineIT {
                 .withExposedPorts(PORT)
                 .waitingFor(Wait.forLogMessage("(?s).*Version: .*port: " + PORT + " .*", 1))
                 .withStartupTimeout(LONG);
-        if (mariaDb) {
-            container.withCommand(ExternalServer.DOCUMENTED.toArray(String[]::new));
-        }
+        container.withCommand(
+                (mariaDb ? ExternalServer.DOCUMENTED : ExternalServer.DOCUMENTED_MYSQL).toArray(String[]::new));
         try {
             container.start();
         } catch (ContainerFetchException e) {

@@ -132,7 +132,7 @@ class ExternalEngineIT {
                 if (choice.isMySql()) {
                     assertThat(node.status().reason())
                             .contains("log_bin is OFF (remove the line skip_log_bin or disable_log_bin)")
-                            .contains("Its configuration file needs: [mysqld] nothing");
+                            .contains("Its configuration file needs: [mysqld] innodb_native_foreign_keys=ON");
                 } else {
                     assertThat(node.status().reason())
                             .contains("log_bin is OFF (add the line: log_bin)")
@@ -140,6 +140,10 @@ class ExternalEngineIT {
                 }
                 try (Connection connection = engine.connect();
                         Statement statement = connection.createStatement()) {
+                    for (String option :
+                            Engines.column(statement, "SHOW VARIABLES LIKE 'innodb_native_foreign_keys'")) {
+                        assertThat(node.status().reason()).contains(option + " is OFF (add the line: ");
+                    }
                     assertThat(Engines.column(statement, "SHOW TABLES FROM mysql LIKE 'shareddb_node'"))
                             .isEmpty();
                 }

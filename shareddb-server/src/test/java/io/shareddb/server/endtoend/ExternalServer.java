@@ -33,6 +33,9 @@ final class ExternalServer implements AutoCloseable {
     static final List<String> DOCUMENTED =
             List.of("--log-bin", "--init-rpl-role=SLAVE", "--skip-slave-start", "--read-only=1");
 
+    /** The same on MySQL; older ones do not know the option. */
+    static final List<String> DOCUMENTED_MYSQL = List.of("--loose-innodb-native-foreign-keys=ON");
+
     static final String OPTIONS = "/?sslMode=DISABLED&allowPublicKeyRetrieval=true&socketTimeout=30000";
 
     /** Of each copied data directory, made anew by the server. */
@@ -45,9 +48,9 @@ final class ExternalServer implements AutoCloseable {
     private String address = "127.0.0.1";
     private @Nullable Process process;
 
-    /** What a server of this kind needs in its configuration: nothing for MySQL. */
+    /** What a server of this kind needs in its configuration. */
     static List<String> documented(EngineBinaries binaries) {
-        return binaries.product() == EngineBinaries.Product.MARIADB ? DOCUMENTED : List.of();
+        return binaries.product() == EngineBinaries.Product.MARIADB ? DOCUMENTED : DOCUMENTED_MYSQL;
     }
 
     /**

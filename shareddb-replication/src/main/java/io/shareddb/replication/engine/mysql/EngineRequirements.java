@@ -4,6 +4,7 @@ import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.sql.AdminSession;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -53,12 +54,8 @@ final class EngineRequirements {
         if (version.contains("MariaDB") || !numbers.find() || !atLeast8026(numbers)) {
             throw new EngineException("the engine is '" + version + "' (expected: MySQL 8.0.26 or newer)");
         }
-        if (session.row("SHOW GLOBAL VARIABLES WHERE variable_name='innodb_native_foreign_keys' AND value='OFF'")
-                .isPresent()) {
-            log.warn("start the engine with innodb_native_foreign_keys=ON: without it, REPLACE on the parent of a"
-                    + " cascading foreign key deletes rows on followers that it keeps on the leader");
-        }
         List<String> problems = new ArrayList<>();
+        foreignKeyProblem(session).ifPresent(problems::add);
         if (!session.value("SELECT @@GLOBAL.log_bin").equals("1")) {
             problems.add("log_bin is OFF (expected: started without --skip-log-bin)");
         }
@@ -70,6 +67,12 @@ final class EngineRequirements {
         if (!problems.isEmpty()) {
             throw new EngineException("the engine cannot be used: " + String.join("; ", problems));
         }
+    }
+
+    /** Since 9.6. {@code REPLACE} on a parent would keep its children on the leader, and delete them on followers. */
+    static Optional<String> foreignKeyProblem(AdminSession session) {
+        return session.row("SHOW GLOBAL VARIABLES WHERE variable_name='innodb_native_foreign_keys' AND value='OFF'")
+                .map(off -> "innodb_native_foreign_keys is OFF (add the line: innodb_native_foreign_keys=ON)");
     }
 
     private static boolean atLeast8026(Matcher version) {

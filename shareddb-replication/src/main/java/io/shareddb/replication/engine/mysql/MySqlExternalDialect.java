@@ -34,7 +34,7 @@ public final class MySqlExternalDialect implements ExternalDialect {
 
     @Override
     public String configuration() {
-        return "[mysqld] nothing: its defaults will do, log_bin must not be switched off";
+        return "[mysqld] innodb_native_foreign_keys=ON since MySQL 9.6; log_bin must not be switched off";
     }
 
     @Override
@@ -55,6 +55,7 @@ public final class MySqlExternalDialect implements ExternalDialect {
         if (!variables.on("log_bin")) {
             problems.add("log_bin is OFF (remove the line skip_log_bin or disable_log_bin)");
         }
+        EngineRequirements.foreignKeyProblem(session).ifPresent(problems::add);
         if (variables.text("server_id").equals("0")) {
             problems.add("server_id is 0 (add the line: server_id=1)");
         }
