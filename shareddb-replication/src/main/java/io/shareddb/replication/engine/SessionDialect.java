@@ -70,4 +70,7 @@ public interface SessionDialect {
      * nothing as well.
      */
     Map<String, String> fencedVariables();
+
+    /** Whether an engine of {@code version} still has {@code COM_PROCESS_INFO}. */
+    boolean knowsProcessInfo(String version);
 }

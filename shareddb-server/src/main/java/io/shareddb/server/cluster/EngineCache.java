@@ -55,4 +55,10 @@ public final class EngineCache {
                 .map(allowed -> !allowed.equalsIgnoreCase(value))
                 .orElse(false);
     }
+
+    /** As {@link io.shareddb.replication.engine.SessionDialect#knowsProcessInfo}. */
+    public boolean knowsProcessInfo() {
+        return last().map(engine -> engine.family().sessions().knowsProcessInfo(engine.version()))
+                .orElse(true);
+    }
 }

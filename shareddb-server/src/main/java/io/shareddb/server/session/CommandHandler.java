@@ -105,7 +105,11 @@ final class CommandHandler implements CommandStream.Sink {
             case CommandCode.STATISTICS -> engine(command, NO_TABLES, Form.TEXT, packet);
             case CommandCode.PROCESS_INFO -> {
                 packet.release();
-                statements.showProcessList("", false);
+                if (session.context().engine().knowsProcessInfo()) {
+                    statements.showProcessList("", false);
+                } else {
+                    session.reply(ProxyErrors.unknownCommand(command));
+                }
             }
             case CommandCode.REFRESH -> refresh(packet);
             case CommandCode.REGISTER_REPLICA, CommandCode.BINLOG_DUMP, CommandCode.BINLOG_DUMP_GTID ->

@@ -86,4 +86,9 @@ final class MariaDbSessionDialect implements SessionDialect {
     public Map<String, String> fencedVariables() {
         return Map.of("sql_log_bin", "ON", "binlog_format", "ROW");
     }
+
+    @Override
+    public boolean knowsProcessInfo(String version) {
+        return true;
+    }
 }

@@ -92,4 +92,9 @@ final class MySqlSessionDialect implements SessionDialect {
                 "gtid_next", "AUTOMATIC",
                 "session_track_gtids", "OWN_GTID");
     }
+
+    @Override
+    public boolean knowsProcessInfo(String version) {
+        return version.startsWith("8.");
+    }
 }
