@@ -52,31 +52,29 @@ public final class Reseed {
 
     /** Whether another node seems able to give a copy now. */
     public boolean possible() {
-        return !candidates().isEmpty();
-    }
-
-    private List<Member> candidates() {
-        return DonorChoice.candidates(peers.get(), needed.getAsLong());
+        return !DonorChoice.candidates(peers.get(), needed.getAsLong()).isEmpty();
     }
 
     /**
      * Fetches and loads; blocks, for hours if it must.
      *
      * @param target what is loaded: it runs afterwards
+     * @param minSeq a transaction that the copy must hold; 0 for none
      * @param progress gets a line for people now and then
      * @return the position of the copy
      * @throws ReseedException if no donor gave a whole copy; the engine may then hold part of one
      */
-    public EnginePosition load(Target target, Consumer<String> progress) throws InterruptedException {
-        List<Member> donors = candidates();
+    public EnginePosition load(Target target, long minSeq, Consumer<String> progress) throws InterruptedException {
+        long seq = Math.max(minSeq, needed.getAsLong());
+        List<Member> donors = DonorChoice.candidates(peers.get(), seq);
         if (donors.isEmpty()) {
             throw new ReseedException(
                     "no other node can give a copy now (needs one that is FOLLOWING or LEADING and has applied seq "
-                            + needed.getAsLong() + ")");
+                            + seq + ")");
         }
         Optional<FileCopies> files = target.files();
         if (files.isPresent()) {
-            Optional<EnginePosition> position = receiveFiles(files.get(), progress);
+            Optional<EnginePosition> position = receiveFiles(files.get(), seq, progress);
             if (position.isPresent()) {
                 progress.accept("starts the engine on its copy");
                 target.replaceFiles();
@@ -100,8 +98,8 @@ public final class Reseed {
     }
 
     /** @return empty if nobody gave files that fit */
-    private Optional<EnginePosition> receiveFiles(FileCopies files, Consumer<String> progress) {
-        for (Member donor : DonorChoice.followers(peers.get(), needed.getAsLong())) {
+    private Optional<EnginePosition> receiveFiles(FileCopies files, long seq, Consumer<String> progress) {
+        for (Member donor : DonorChoice.followers(peers.get(), seq)) {
             progress.accept("asks " + donor.name() + " for a copy of its files");
             long started = System.nanoTime();
             try (InputStream in = fetcher.open(donor, CopyForm.FILES)) {

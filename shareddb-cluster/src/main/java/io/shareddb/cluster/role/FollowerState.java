@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
 final class FollowerState {
     private static final Logger log = LoggerFactory.getLogger(FollowerState.class);
 
+    private static final String REMEDY = ". The node rebuilds itself; keep the leader running until it follows again,"
+            + " and do not repeat that statement";
+
     private final RoleContext role;
     private final RolePlan plan;
     private final CommitHorizonCheck settlement;
@@ -286,7 +289,7 @@ final class FollowerState {
         String reason = "the applier stopped at " + describe(role.parts().archive(), seq + 1) + ": " + why;
         log.warn("{}: {} (times={})", role.parts().own(), reason, times);
         if (applierStops.isHopeless()) {
-            rebuild.requestForApplier(seq, reason);
+            rebuild.requestForApplier(seq, reason + REMEDY);
         }
         compared = false;
         watch.follows();

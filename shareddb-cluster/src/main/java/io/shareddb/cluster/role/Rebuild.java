@@ -112,7 +112,8 @@ final class Rebuild {
         boolean replay = !replayHelpsNot && canReplay(inNeed);
         Optional<FileCopies> files = // the engine may not get on with them
                 tries.failures() == 0 ? role.parts().engine().files() : Optional.empty();
-        runner.reload(() -> load(running, replay, files), this::ended);
+        long minSeq = Math.min(stoppedAt + 1, role.parts().archive().committed().seq());
+        runner.reload(() -> load(running, replay, files, minSeq), this::ended);
     }
 
     /**
@@ -121,15 +122,16 @@ final class Rebuild {
      * @param running null: an empty one is to be started
      * @param replay the relay will send everything to an empty engine
      * @param files receives files; empty if rows are to be loaded
+     * @param minSeq what the applier stopped at: other followers may be stuck before it as well
      */
-    private Engine load(@Nullable Engine running, boolean replay, Optional<FileCopies> files)
+    private Engine load(@Nullable Engine running, boolean replay, Optional<FileCopies> files, long minSeq)
             throws InterruptedException {
         EngineRunner runner = role.runner();
         if (replay) {
             return runner.wipeAndStart();
         }
         Loaded loaded = new Loaded(runner, running, files);
-        role.parts().reseed().load(loaded, this::progress);
+        role.parts().reseed().load(loaded, minSeq, this::progress);
         return loaded.engine();
     }
 
@@ -196,7 +198,7 @@ final class Rebuild {
             role.trouble().isOver();
         } else {
             tries.failed();
-            role.trouble().is(String.valueOf(failure.getMessage()));
+            role.trouble().is(failure.getMessage() + (stoppedAt < 0 ? "" : "; it needs one because " + plan.reseed()));
             log.warn("{} could not be rebuilt (failures={})", role.parts().own(), tries.failures(), failure);
         }
     }

@@ -85,6 +85,7 @@ class ReseedTest {
                     wiped.incrementAndGet();
                     return new LoadingEngine(loader);
                 }),
+                0,
                 line -> {});
         assertThat(position.text()).isEqualTo("0-1-9");
         assertThat(loaded).containsExactly("dies 40.0", "leader 40.0");
@@ -172,7 +173,7 @@ class ReseedTest {
         List<PeerStatus> peers =
                 List.of(peer("first", NodeState.FOLLOWING, 0, true), peer("second", NodeState.FOLLOWING, 1, true));
         Files target = new Files("second");
-        assertThat(fromNamed(peers).load(target, line -> {}).text()).isEqualTo("0-1-9");
+        assertThat(fromNamed(peers).load(target, 0, line -> {}).text()).isEqualTo("0-1-9");
         assertThat(target.done).containsExactly("received from first", "received from second", "installed");
     }
 
@@ -180,7 +181,7 @@ class ReseedTest {
     void rowsAreTakenWhenNobodyGivesFilesThatFit() throws Exception {
         List<PeerStatus> peers = List.of(peer("first", NodeState.FOLLOWING, 0, true));
         Files target = new Files("nobody");
-        assertThat(fromNamed(peers).load(target, line -> {}).text()).isEqualTo("0-1-9");
+        assertThat(fromNamed(peers).load(target, 0, line -> {}).text()).isEqualTo("0-1-9");
         assertThat(target.done).containsExactly("received from first", "rows from first");
     }
 
@@ -196,7 +197,7 @@ class ReseedTest {
             loads.incrementAndGet();
             throw new EngineException("the disk is full");
         };
-        assertThatThrownBy(() -> reseed.load(rows(() -> new LoadingEngine(loader)), line -> {}))
+        assertThatThrownBy(() -> reseed.load(rows(() -> new LoadingEngine(loader)), 0, line -> {}))
                 .isInstanceOf(ReseedException.class)
                 .hasMessageContaining("first")
                 .hasMessageContaining("the disk is full");

@@ -203,13 +203,33 @@ class NodeRoleContentTest {
         node.engine.applied = "0-1-1";
         node.engine.refusesTransactions = true;
         node.log.barrierAnswers = true;
-        node.addDonor();
+        node.addDonor(3);
         node.snapshot = "0-1-3";
         node.start();
         assertThat(node.thread.passUntil(() -> node.follows() && node.engine.applied.equals("0-1-3"), RoleFixture.LONG))
                 .as(node::describe)
                 .isTrue();
         assertThat(node.engine.calls).containsSubsequence("wipe", "follow ", "load", "follow 0-1-3"); // replay first
+    }
+
+    @Test
+    void followerThatIsStuckAtTheSameTransactionGivesNoCopy() {
+        node.archive.commit("0-1-1", "0-1-2", "0-1-3");
+        node.archive.dropBelow(2);
+        node.engine.applied = "0-1-2";
+        node.engine.refusesTransactions = true;
+        node.log.barrierAnswers = true;
+        node.addDonor(2);
+        node.snapshot = "0-1-2";
+        node.start();
+        node.thread.pass(RoleFixture.LONG);
+        assertThat(node.engine.calls).doesNotContain("wipe", "load");
+        assertThat(node.role.view().reason()).contains("stopped at seq=3", "error 1005", "keep the leader running");
+
+        node.addLeader(1, 3);
+        node.snapshot = "0-1-3";
+        node.awaitFollowing();
+        assertThat(node.engine.calls).containsOnlyOnce("load").contains("follow 0-1-3");
     }
 
     @Test

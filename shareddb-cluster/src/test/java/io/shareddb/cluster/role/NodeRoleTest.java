@@ -379,7 +379,7 @@ class NodeRoleTest {
         }
         assertThat(lives).isEqualTo(3);
         node.snapshot = "0-1-2";
-        node.addDonor();
+        node.addDonor(2);
         node.engine.catchesUp = true;
         node.awaitFollowing();
         assertThat(node.engine.calls).contains("load", "follow 0-1-2");
