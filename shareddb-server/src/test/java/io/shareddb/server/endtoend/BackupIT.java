@@ -68,6 +68,11 @@ class BackupIT {
         cluster.close();
     }
 
+    @AfterEach
+    void enginesAreEqual() {
+        cluster.compareEngines();
+    }
+
     @BeforeEach
     void connect() throws SQLException {
         backups = new BackupClient(cluster.uiPort(cluster.follower()));

@@ -1,8 +1,10 @@
 package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.shareddb.api.access.LocalClient;
 import io.shareddb.server.layout.NodeLayout;
 import io.shareddb.server.layout.PidFile;
@@ -21,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -42,6 +46,7 @@ final class Cluster implements AutoCloseable {
     private final Path directory;
     private final int firstPort;
     private Process up;
+    private List<String> compared = List.of();
 
     private Cluster(EngineChoice engine, Path directory, int firstPort, List<String> settings) throws IOException {
         this.settings = settings;
@@ -215,14 +220,19 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Lets another node lead, and waits until all follow it. */
-void switchover() throws Exception {
-awaitHealthy(READY);
-Launcher.Outcome outcome = Launcher.run(directory.resolve(".."), "switchover", "node" + (follower() + 1), "--url", "http://127.0.0.1:" + uiPort(0));
-assertThat(outcome.exitCode()).as(outcome.output()).isZero();
-awaitHealthy(READY);
-}
+    void switchover() throws Exception {
+        awaitHealthy(READY);
+        Launcher.Outcome outcome = Launcher.run(
+                directory.resolve(".."),
+                "switchover",
+                "node" + (follower() + 1),
+                "--url",
+                "http://127.0.0.1:" + uiPort(0));
+        assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+        awaitHealthy(READY);
+    }
 
-static List<Integer> nodes() {
+    static List<Integer> nodes() {
         return IntStream.range(0, NODES).boxed().toList();
     }
 
@@ -303,9 +313,52 @@ static List<Integer> nodes() {
         }
     }
 
-    /** Stops the cluster and kills whatever it left. */
+    /** Asserts that the engines of all nodes that serve hold the same. Does nothing if none has changed since. */
+    void compareEngines() {
+        List<String> now = serving().stream()
+                .map(own -> own.path("committedSeq") + " " + own.at("/engine/pid"))
+                .toList();
+        if (!now.equals(compared)) {
+            compared = now;
+            Engines.awaitEqual(() -> serving().stream()
+                    .<Callable<Connection>>map(
+                            own -> () -> connectTo(own.at("/engine/port").asInt(), "", ""))
+                    .toList());
+        }
+    }
+
+    private List<JsonNode> serving() {
+        return nodes().stream()
+                .map(this::ownIfRunning)
+                .filter(own -> Set.of("LEADING", "FOLLOWING")
+                        .contains(own.path("state").asText()))
+                .toList();
+    }
+
+    private JsonNode ownIfRunning(int node) {
+        try {
+            return own(node);
+        } catch (IOException | IllegalStateException e) {
+            return MissingNode.getInstance();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError(e);
+        }
+    }
+
+    /** Compares the engines, stops the cluster, and kills whatever it left. */
     @Override
     public void close() {
+        try {
+            if (up.isAlive()) {
+                compareEngines();
+            }
+        } finally {
+            end();
+        }
+    }
+
+    private void end() {
         List<Long> processes = new ArrayList<>();
         for (int node : nodes()) {
             processes.add(operatorPid(node));

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -52,6 +53,11 @@ class ClusterApiIT {
     @AfterAll
     static void stop() {
         cluster.close();
+    }
+
+    @AfterEach
+    void enginesAreEqual() {
+        cluster.compareEngines();
     }
 
     private record Answer(int status, JsonNode body) {}

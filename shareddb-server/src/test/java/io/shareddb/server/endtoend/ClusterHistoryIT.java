@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -67,6 +68,11 @@ class ClusterHistoryIT {
     @AfterAll
     static void stop() {
         cluster.close();
+    }
+
+    @AfterEach
+    void enginesAreEqual() {
+        cluster.compareEngines();
     }
 
     @Test

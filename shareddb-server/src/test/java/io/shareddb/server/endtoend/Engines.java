@@ -2,21 +2,30 @@ package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.replication.engine.sql.Content;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
 
 /** Compares engines, asked directly, past their operators. Stateless. */
 public final class Engines {
     private static final String TABLES = """
-            SELECT CONCAT('`', table_schema, '`.`', table_name, '`') FROM information_schema.tables
+            SELECT CONCAT('`', REPLACE(table_schema, '`', '``'), '`.`', REPLACE(table_name, '`', '``'), '`')
+            FROM information_schema.tables
             WHERE table_type = 'BASE TABLE'
             AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
             ORDER BY 1
@@ -34,7 +43,14 @@ public final class Engines {
                     + " information_schema.views WHERE table_schema NOT IN ('sys', 'mysql')",
             "SELECT CONCAT('column ', table_schema, '.', table_name, '.', column_name), CONCAT_WS('|', ordinal_position,"
                     + " column_type, is_nullable, column_default, collation_name, extra) FROM information_schema.columns WHERE"
-                    + " table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')");
+                    + " table_schema NOT IN " + Content.SYSTEM,
+            "SELECT CONCAT_WS('.', 'index', table_schema, table_name, index_name, seq_in_index),"
+                    + " CONCAT_WS('|', column_name, non_unique, sub_part) FROM information_schema.statistics"
+                    + " WHERE table_schema NOT IN " + Content.SYSTEM,
+            "SELECT CONCAT('event ', event_schema, '.', event_name),"
+                    + " CONCAT_WS('|', event_definition, interval_value, interval_field) FROM information_schema.events");
+    private static final Pattern NUMBERED = Pattern.compile("(?m)^ +([`\"].+?[`\"]) .* AUTO_INCREMENT");
+    private static final Pattern COUNTER = Pattern.compile("(?m)^\\).*? AUTO_INCREMENT=(\\d+)");
 
     private Engines() {}
 
@@ -62,9 +78,10 @@ public final class Engines {
         Map<String, String> content = new TreeMap<>();
         try (Statement statement = connection.createStatement()) {
             for (String table : column(statement, TABLES)) {
-                try (ResultSet checksum = statement.executeQuery("CHECKSUM TABLE " + table)) {
-                    checksum.next();
-                    content.put("table " + table, checksum.getString(2));
+                String definition = secondColumn(statement, "SHOW CREATE TABLE " + table);
+                content.put("table " + table, checksum(statement, table, definition));
+                if (hasCounterBehindRows(statement, table, definition)) {
+                    content.put("counter of " + table, "would repeat an id");
                 }
             }
             for (String account : column(statement, ACCOUNTS)) {
@@ -81,6 +98,67 @@ public final class Engines {
             }
         }
         return content;
+    }
+
+    /** {@code CHECKSUM TABLE} is not relied on for generated columns, which it need not compute. */
+    private static String checksum(Statement statement, String table, String definition) throws SQLException {
+        if (!definition.contains("GENERATED ALWAYS")) {
+            return secondColumn(statement, "CHECKSUM TABLE " + table);
+        }
+        long sum = 0;
+        try (ResultSet rows = statement.executeQuery("SELECT * FROM " + table)) {
+            while (rows.next()) {
+                CRC32 row = new CRC32();
+                for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+                    row.update(Arrays.toString(rows.getBytes(i)).getBytes(StandardCharsets.US_ASCII));
+                }
+                sum += row.getValue();
+            }
+        }
+        return Long.toString(sum);
+    }
+
+    private static String secondColumn(Statement statement, String sql) throws SQLException {
+        try (ResultSet row = statement.executeQuery(sql)) {
+            row.next();
+            return row.getString(2);
+        }
+    }
+
+    /** Counters themselves may differ: ids that were rolled back are used up on the leader alone. */
+    private static boolean hasCounterBehindRows(Statement statement, String table, String definition)
+            throws SQLException {
+        Matcher numbered = NUMBERED.matcher(definition);
+        Matcher counter = COUNTER.matcher(definition);
+        String next = counter.find() ? counter.group(1) : "1";
+        return numbered.find()
+                && !column(
+                                statement,
+                                "SELECT 1 FROM " + table + " WHERE " + numbered.group(1) + " >= " + next + " LIMIT 1")
+                        .isEmpty();
+    }
+
+    /** Waits until engines that may still be applying hold the same. {@code engines} is asked before each attempt. */
+    public static void awaitEqual(Callable<List<Callable<Connection>>> engines) {
+        Map<String, List<String>> differences = new TreeMap<>();
+        Poll.until(() -> "all engines hold the same, but: " + differences, Duration.ofMinutes(1), () -> {
+            List<Map<String, String>> contents = new ArrayList<>();
+            for (Callable<Connection> engine : engines.call()) {
+                try (Connection connection = engine.call()) {
+                    contents.add(content(connection));
+                }
+            }
+            differences.clear();
+            contents.stream()
+                    .flatMap(content -> content.keySet().stream())
+                    .forEach(name -> differences.put(
+                            name,
+                            contents.stream()
+                                    .map(content -> String.valueOf(content.get(name)))
+                                    .toList()));
+            differences.values().removeIf(values -> Set.copyOf(values).size() == 1);
+            return differences.isEmpty();
+        });
     }
 
     /** The first column of each row. */

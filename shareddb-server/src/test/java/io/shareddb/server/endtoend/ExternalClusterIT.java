@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,11 @@ class ExternalClusterIT {
     @AfterParameterizedClassInvocation
     static void stop() {
         nodes.close();
+    }
+
+    @AfterEach
+    void enginesAreEqual() {
+        nodes.awaitEqual();
     }
 
     @BeforeEach

@@ -19,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -60,15 +61,23 @@ class ReplicationIT {
         cluster.close();
     }
 
+    @AfterEach
+    void enginesAreEqual() {
+        cluster.compareEngines();
+    }
+
     @Test
     @Order(Integer.MAX_VALUE) // so that it compares what all other tests have written
     void selfCheckFindsAndRepairsChangesThatBypassedTheLog() throws Exception {
         new SelfCheckScenario(cluster, engine, directory).run();
     }
 
-    @Test void whatRoutinesAndTriggersLeaveInASessionIsNotLostSilently() throws Exception { new ProgramStateScenario(cluster).run(); }
+    @Test
+    void whatRoutinesAndTriggersLeaveInASessionIsNotLostSilently() throws Exception {
+        new ProgramStateScenario(cluster).run();
+    }
 
-@Test
+    @Test
     void rowWrittenThroughAnyNodeIsReadThroughEveryNode() throws Exception {
         try (Connection connection = cluster.connect(cluster.follower(), "");
                 Statement statement = connection.createStatement()) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,11 @@ class SelfHealingIT {
     @AfterAll
     static void stop() {
         cluster.close();
+    }
+
+    @AfterEach
+    void enginesAreEqual() {
+        cluster.compareEngines();
     }
 
     @BeforeEach

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,11 @@ class WebUiIT {
         if (cluster != null) {
             cluster.close();
         }
+    }
+
+    @AfterEach
+    void enginesAreEqual() {
+        cluster.compareEngines();
     }
 
     @BeforeEach

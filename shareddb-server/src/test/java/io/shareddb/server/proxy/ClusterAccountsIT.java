@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
@@ -70,6 +71,11 @@ class ClusterAccountsIT {
     @AfterParameterizedClassInvocation
     static void stopCluster() {
         cluster.close();
+    }
+
+    @AfterEach
+    void enginesAreEqual() {
+        cluster.compareEngines();
     }
 
     private static void execute(int port, Credentials as, String... statements) throws SQLException {

@@ -45,6 +45,7 @@ class ClusterDifferentialIT {
                 for (Corpus part : Corpus.parts(seed, mode.prepares())) {
                     if (everything || PART.contains(part.name())) {
                         comparison.run(mode, part);
+                        cluster.compareEngines();
                     }
                 }
             }

@@ -5,12 +5,16 @@ import io.shareddb.server.SharedDbNode;
 import io.shareddb.server.SharedDbNodeBuilder;
 import io.shareddb.server.config.Setting;
 import io.shareddb.server.endtoend.EngineChoice;
+import io.shareddb.server.endtoend.Engines;
 import io.shareddb.server.endtoend.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
 
 /**
  * Three nodes in this JVM, each with an engine of its own, for the clients' account of {@link ProxyEngine}. One thread.
@@ -82,6 +86,14 @@ final class EmbeddedCluster implements AutoCloseable {
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("no leader"))
                 .mysqlPort();
+    }
+
+    /** Asserts that all engines hold the same. */
+    void compareEngines() {
+        Engines.awaitEqual(() -> nodes.stream()
+                .map(node -> Objects.requireNonNull(node.status().engine()).port())
+                .<Callable<Connection>>map(port -> () -> TestProxy.connectTo(port, "", ProxyEngine.CLIENT, ""))
+                .toList());
     }
 
     @Override
