@@ -4,9 +4,11 @@ import static io.shareddb.replication.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.DefinitionDialect.Rewriting;
+import io.shareddb.replication.engine.EngineVersion;
 import io.shareddb.replication.engine.TestEngine;
 import io.shareddb.replication.engine.TestEngines;
 import io.shareddb.replication.engine.sql.Quoting;
@@ -84,9 +86,14 @@ class DefinitionIT {
                 atRunTime(fixture, session);
                 rollBackDuringCopy(fixture, leader, session);
                 numberWhileOthersWrite(fixture, leader, session);
+                run(session, "SET innodb_ft_enable_stopword = 0");
+                define(fixture, session, "CREATE TABLE words (s TEXT, FULLTEXT (s))");
+                run(session, "INSERT INTO words VALUES ('about this')");
             }
             fixture.awaitApplied(follower);
             assertThat(content(follower)).as("seed=%d", seed).isEqualTo(content(leader));
+            String search = "SELECT COUNT(*) FROM d.words WHERE MATCH (s) AGAINST ('about' IN BOOLEAN MODE)";
+            assertThat(follower.value(search)).isEqualTo(leader.value(search));
         }
     }
 
@@ -253,29 +260,83 @@ class DefinitionIT {
         }
     }
 
-    /**
-     * Add a new variable to {@code session-variables-mariadb.txt} with what it does to definitions, and to the dialect
-     * if it does something.
-     */
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @MethodSource("io.shareddb.replication.engine.TestEngines#mySql")
+    void settingsOfMySqlAreCarriedOrRefused(TestEngines.Choice choice) throws Exception {
+        assumeTrue(isListed(choice), "some of the settings are new");
+        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+            TestEngine leader = fixture.leader();
+            TestEngine follower = fixture.follower();
+            try (Connection session = leader.asClient()) {
+                run(session, """
+                        SET auto_increment_increment = 4, collation_server = latin1_bin, lc_time_names = de_DE,
+                          default_collation_for_utf8mb4 = utf8mb4_general_ci, explicit_defaults_for_timestamp = 0,
+                          sql_generate_invisible_primary_key = 1, restrict_fk_on_non_standard_key = 0,
+                          time_zone = '+03:00', default_week_format = 3, div_precision_increment = 9,
+                          block_encryption_mode = 'aes-256-ecb', innodb_ft_enable_stopword = 0""");
+                for (String sql : List.of(
+                        "CREATE DATABASE d",
+                        "USE d",
+                        "CREATE TABLE t (n INT, s TEXT CHARSET utf8mb4, d DATETIME, u TIMESTAMP, KEY (n))",
+                        "INSERT INTO t (n, d) VALUES (1, '2024-01-01')",
+                        "/* a */ ALTER TABLE t ADD w VARCHAR(40) DEFAULT (CONCAT(WEEK(d, 3), MONTHNAME(d)))",
+                        "ALTER TABLE t MODIFY d TIMESTAMP NULL",
+                        "CREATE TABLE c (n INT, FOREIGN KEY (n) REFERENCES t (n))")) {
+                    assertThat(rewriting(fixture.family.definitions(), session, sql)
+                                    .refusal())
+                            .as(sql)
+                            .isEmpty();
+                    run(session, sql);
+                }
+                run(session, "SET insert_id = 3");
+                for (String sql : List.of(
+                        "ALTER TABLE t ADD id SERIAL",
+                        "CREATE TABLE w (d DATE, w INT AS (week (d)))",
+                        "CREATE VIEW v AS SELECT WEEK(d) FROM t",
+                        "ALTER TABLE t ADD x INT DEFAULT (EXTRACT(WEEK FROM d))",
+                        "ALTER TABLE t ADD x TEXT DEFAULT (n / 3)",
+                        "ALTER TABLE t ADD x BLOB AS (AES_ENCRYPT(n, 'k')) STORED",
+                        "CREATE FULLTEXT INDEX f ON t (s)")) {
+                    assertThat(rewriting(fixture.family.definitions(), session, sql)
+                                    .refusal())
+                            .as(sql)
+                            .isPresent();
+                }
+            }
+            fixture.awaitApplied(follower);
+            assertThat(withoutCounters(content(follower))).isEqualTo(withoutCounters(content(leader)));
+        }
+    }
+
+    /** Add a new variable to the list with what it does to definitions, and to the dialect if it does something. */
     @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#mariaDb")
+    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
     void everySessionVariableIsKnown(TestEngines.Choice choice) throws Exception {
+        assumeTrue(isListed(choice), "there is no list for MySQL 8");
+        String list = "session-variables-" + choice.family().name() + ".txt";
         List<String> known = new ArrayList<>();
-        try (InputStream file = DefinitionIT.class.getResourceAsStream("session-variables-mariadb.txt")) {
+        try (InputStream file = DefinitionIT.class.getResourceAsStream(list)) {
             new String(file.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .map(line -> line.replaceFirst(" .*", ""))
                     .forEach(known::add);
         }
+        String table =
+                choice.isMySql() ? "performance_schema.variables_metadata" : "information_schema.system_variables";
         try (TestEngine engine = TestEngine.started(directory, choice)) {
             assertThat(engine
-                            .query("SELECT LOWER(variable_name) FROM information_schema.system_variables"
+                            .query("SELECT LOWER(variable_name) FROM " + table
                                     + " WHERE variable_scope LIKE 'SESSION%'")
                             .stream()
                             .map(row -> row.get(0)))
-                    .as("find out whether it shapes definitions or values, see session-variables-mariadb.txt")
+                    .as("find out whether it shapes definitions or values, see %s", list)
+                    .isNotEmpty()
                     .isSubsetOf(known);
         }
+    }
+
+    private static boolean isListed(TestEngines.Choice choice) {
+        return EngineVersion.in(choice.toString()).major() > 8;
     }
 
     private static Rewriting rewriting(DefinitionDialect dialect, Connection session, String sql) throws SQLException {

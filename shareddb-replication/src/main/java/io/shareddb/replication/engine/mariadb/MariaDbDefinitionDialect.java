@@ -33,6 +33,7 @@ final class MariaDbDefinitionDialect implements DefinitionDialect {
             "div_precision_increment",
             "innodb_compression_default",
             "innodb_default_encryption_key_id",
+            "innodb_ft_enable_stopword",
             "old_passwords");
 
     /** Decides what {@code utf8} means while a statement is parsed; the text says it in full instead. */

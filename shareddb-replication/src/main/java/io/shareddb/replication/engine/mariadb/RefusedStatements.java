@@ -57,6 +57,10 @@ final class RefusedStatements {
             new Variable("DEFAULT_STORAGE_ENGINE", INNODB, NOT_TOLD),
             new Variable("STORAGE_ENGINE", INNODB, NOT_TOLD),
             new Variable(
+                    "INNODB_FT_USER_STOPWORD_TABLE",
+                    Set.of("NULL", "DEFAULT"),
+                    "followers would index other words; use SET GLOBAL innodb_ft_server_stopword_table"),
+            new Variable(
                     "REQUIRE_SECURE_TRANSPORT",
                     Set.of("0", "OFF", "FALSE", "DEFAULT"),
                     "it would lock the nodes out of their engines; start them with CLIENT_TLS=require"),
@@ -98,6 +102,7 @@ final class RefusedStatements {
             "read_only",
             "event_scheduler",
             "storage_engine",
+            "user_stopword",
             "secure_transport",
             "rpl_semi",
             "slave",

@@ -8,29 +8,63 @@ import io.shareddb.replication.engine.sql.DefinitionText.Definition;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * MySQL itself refuses nearly all defaults that its replicas would compute differently (error 1674). What it lets
  * through and does not carry in its binlog is refused here.
  */
 final class MySqlDefinitionDialect implements DefinitionDialect {
-    /** Session variables that shape computed values and that a query event does not carry. */
-    static final List<String> NOT_CARRIED = List.of("default_week_format", "div_precision_increment");
+    private static final List<Setting> NOT_CARRIED = List.of(
+            new Setting("default_week_format", "0", "ALTER|CREATE", "\\bWEEK\\s*(?:\\((?![^(),]*,)|FROM\\b)"),
+            new Setting("div_precision_increment", "4", "ALTER", "(?<![*])/(?![*])"),
+            new Setting("insert_id", "0", "ALTER", "\\b(?:AUTO_INCREMENT|SERIAL)\\b"),
+            new Setting("block_encryption_mode", "'aes-128-ecb'", "ALTER", "\\bAES_(?:EN|DE)CRYPT\\b"),
+            new Setting(
+                    "innodb_ft_enable_stopword",
+                    "@@GLOBAL.innodb_ft_enable_stopword",
+                    "ALTER|CREATE",
+                    "\\bFULLTEXT\\b"),
+            new Setting(
+                    "innodb_ft_user_stopword_table",
+                    "@@GLOBAL.innodb_ft_user_stopword_table",
+                    "ALTER|CREATE",
+                    "\\bFULLTEXT\\b"));
 
     private static final String ORDER = "order";
     private static final Refusal UNORDERED = new Refusal(
             "ALTER TABLE … ADD … AUTO_INCREMENT on a table without a key",
             "each engine would number the rows in an order of its own; create a new table with the key, fill it by INSERT … SELECT,"
                     + " then rename it");
-    private static final Refusal WEEK = new Refusal(
-            "ALTER TABLE with WEEK() under default_week_format",
-            "the setting does not reach the other nodes; name the mode, as in WEEK(date, 3)");
-    private static final Refusal DIVISION = new Refusal(
-            "ALTER TABLE with a division under div_precision_increment",
-            "the setting does not reach the other nodes; send SET div_precision_increment = 4 before it");
+
+    /**
+     * A session variable that shapes definitions or computed values, and that a query event does not carry.
+     *
+     * @param usual an expression for the value that appliers have
+     * @param verbs a regular expression for the statements that it matters in
+     * @param use one for what depends on it there
+     */
+    private record Setting(String name, String usual, String verbs, String use) {
+        String nameIfChanged() {
+            return "IF(@@" + name + "<=>" + usual + ",NULL,'" + name + "')";
+        }
+
+        boolean shapes(String sql) {
+            Matcher start = Pattern.compile("(?i)(?:^|;|[*]/|/[*]!\\d*+|\\n)\\s*+(?:" + verbs + ")\\s")
+                    .matcher(sql);
+            return start.find() && Pattern.compile("(?i)" + use).matcher(sql).find(start.end());
+        }
+
+        Refusal refusal() {
+            return new Refusal(
+                    "this definition under " + name,
+                    "the setting does not reach the other nodes; send SET " + name + " = " + usual + " before it");
+        }
+    }
 
     @Override
     public boolean concerns(CharSequence sql) {
@@ -49,9 +83,9 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
                         .map(MySqlDefinitionDialect::hasUnorderedRows)
                         .orElse("0")
                 : "0";
-        return "SELECT CONCAT_WS(',',IF(@@default_week_format=0,NULL,'default_week_format'),"
-                + "IF(@@div_precision_increment=4,NULL,'div_precision_increment'),IF(" + unordered + ",'" + ORDER
-                + "',NULL))";
+        return "SELECT CONCAT_WS(',',"
+                + NOT_CARRIED.stream().map(Setting::nameIfChanged).collect(Collectors.joining(",")) + ",IF(" + unordered
+                + ",'" + ORDER + "',NULL))";
     }
 
     private static String hasUnorderedRows(AlterTable alter) {
@@ -69,17 +103,12 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
 
     @Override
     public Rewriting rewrite(String sql, boolean backslashEscapes, String answer, Predicate<String> isTemporary) {
-        String upper = sql.toUpperCase(Locale.ROOT);
-        boolean alters = DefinitionText.of(sql, backslashEscapes, false).stream()
-                .anyMatch(definition -> definition.alter().isPresent());
-        Optional<Refusal> refusal = Optional.empty();
-        if (answer.contains(ORDER)) {
-            refusal = Optional.of(UNORDERED);
-        } else if (alters && answer.contains(NOT_CARRIED.get(0)) && upper.contains("WEEK(")) {
-            refusal = Optional.of(WEEK);
-        } else if (alters && answer.contains(NOT_CARRIED.get(1)) && sql.contains("/")) {
-            refusal = Optional.of(DIVISION);
-        }
+        Optional<Refusal> refusal = answer.contains(ORDER)
+                ? Optional.of(UNORDERED)
+                : NOT_CARRIED.stream()
+                        .filter(setting -> answer.contains(setting.name()) && setting.shapes(sql))
+                        .findFirst()
+                        .map(Setting::refusal);
         return new Rewriting(sql, false, refusal);
     }
 }
