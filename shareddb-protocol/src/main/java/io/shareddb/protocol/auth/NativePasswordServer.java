@@ -1,6 +1,7 @@
 package io.shareddb.protocol.auth;
 
 import io.shareddb.protocol.wire.Bytes;
+import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -13,6 +14,14 @@ record NativePasswordServer(Credential credential, Nonce nonce) implements Serve
                         ? AuthStep.accept(new LoginSecret.Password(known.password()))
                         : AuthStep.accept(shown))
                 .orElse(AuthStep.REJECT));
+    }
+
+    /** {@code 01 | SHA256(stored, nonce, SHA256(certificate))} in upper-case hexadecimal digits. */
+    @Override
+    public String certificateProof(Bytes certificate) {
+        byte[] fingerprint = Digests.sha256(certificate.toByteArray());
+        byte[] proof = Digests.sha256(stored().toByteArray(), nonce.bytes().toByteArray(), fingerprint);
+        return "\1" + HexFormat.of().withUpperCase().formatHex(proof);
     }
 
     private Bytes stored() {

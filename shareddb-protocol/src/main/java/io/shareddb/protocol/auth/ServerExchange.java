@@ -28,4 +28,16 @@ public interface ServerExchange {
                 ? new NativePasswordServer(credential, nonce)
                 : new CachingSha2Server(credential, nonce, encrypted, worker);
     }
+
+    /**
+     * Shows a client that the TLS certificate belongs to a server that knows its password. MariaDB's clients since 11.4
+     * accept a self-signed certificate with this proof. To be sent only after the password was right.
+     *
+     * @param certificate the server's own, in DER
+     * @return the info of the OK that ends the login; empty if the method has no such proof
+     * @see <a href="https://mariadb.org/mission-impossible-zero-configuration-ssl/">zero-configuration TLS</a>
+     */
+    default String certificateProof(Bytes certificate) {
+        return "";
+    }
 }

@@ -32,6 +32,8 @@ import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 import java.nio.channels.ClosedChannelException;
 import java.security.SecureRandom;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateEncodingException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -264,7 +266,21 @@ public final class ServerLogin extends ChannelInboundHandlerAdapter {
             }
             case REJECT ->
                 then(ctx, authenticator.reject(attempt), error -> refuse(ctx, error, new SqlException(error)));
-            case ACCEPT -> then(ctx, authenticator.accept(attempt, step.shown()), ok -> succeed(ctx, attempt, ok));
+            case ACCEPT ->
+                then(
+                        ctx,
+                        authenticator.accept(attempt, step.shown()),
+                        ok -> succeed(ctx, attempt, withProof(ctx, exchange, ok)));
+        }
+    }
+
+    private static OkPacket withProof(ChannelHandlerContext ctx, ServerExchange exchange, OkPacket ok) {
+        SslHandler tls = ctx.pipeline().get(SslHandler.class);
+        Certificate[] chain = tls == null ? null : tls.engine().getSession().getLocalCertificates();
+        try {
+            return chain == null ? ok : ok.withInfo(exchange.certificateProof(Bytes.of(chain[0].getEncoded())));
+        } catch (CertificateEncodingException e) {
+            throw new IllegalStateException("a certificate that was just sent cannot be encoded", e);
         }
     }
 

@@ -115,6 +115,11 @@ public record OkPacket(
         return Optional.ofNullable(found);
     }
 
+    /** The same with another info. */
+    public OkPacket withInfo(String text) {
+        return new OkPacket(endOfRows, affectedRows, lastInsertId, status, warnings, text, changes, sessionTrack);
+    }
+
     /** The same for a connection with {@code capabilities}, which may lack SESSION_TRACK. */
     public OkPacket forCapabilities(Capabilities capabilities) {
         boolean track = capabilities.has(Capability.SESSION_TRACK);

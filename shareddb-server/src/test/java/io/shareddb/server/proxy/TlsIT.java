@@ -109,6 +109,20 @@ class TlsIT {
     }
 
     @Test
+    void mariaDbConnectorVerifiesASelfSignedCertificateByThePassword() throws Exception {
+        for (TestProxy proxy : nodes.proxies()) {
+            for (String protocol : List.of("TLSv1.2", "TLSv1.3")) {
+                String url = "jdbc:mariadb://127.0.0.1:" + proxy.port()
+                        + "/test?sslMode=verify-full&enabledSslProtocolSuites=" + protocol;
+                try (Connection connection =
+                        DriverManager.getConnection(url, ProxyEngine.CLIENT.user(), ProxyEngine.CLIENT.password())) {
+                    assertThat(ProxyEngine.value(connection, "SELECT 1")).isEqualTo("1");
+                }
+            }
+        }
+    }
+
+    @Test
     void connectorJ() throws Exception {
         for (TestProxy proxy : nodes.proxies()) {
             for (String mode : List.of("REQUIRED", "VERIFY_CA", "VERIFY_IDENTITY")) {
