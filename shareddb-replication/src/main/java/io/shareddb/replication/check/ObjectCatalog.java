@@ -34,12 +34,16 @@ final class ObjectCatalog {
             "table",
             List.of(
                     "SELECT table_type, engine FROM information_schema.tables" + TABLE,
-                    "SELECT ordinal_position, column_name, column_type, is_nullable, column_default, collation_name"
-                            + " FROM information_schema.columns" + TABLE,
+                    "SELECT ordinal_position, column_name, column_type, is_nullable, column_default, collation_name,"
+                            + " INSTR(extra, 'auto_increment')>0 FROM information_schema.columns" + TABLE,
                     "SELECT index_name, seq_in_index, column_name, non_unique, sub_part"
                             + " FROM information_schema.statistics" + TABLE,
                     "SELECT column_name, referenced_table_name, referenced_column_name"
                             + " FROM information_schema.key_column_usage" + TABLE,
+                    // Each engine cascades by itself. RESTRICT and NO ACTION mean the same, and copies may swap them.
+                    "SELECT referenced_table_name, REPLACE(CONCAT(update_rule, delete_rule), 'NO ACTION', 'RESTRICT')"
+                            + " FROM information_schema.referential_constraints"
+                            + " WHERE constraint_schema=%1$s AND table_name=%2$s",
                     "SELECT trigger_name, event_manipulation, action_timing, action_statement, definer"
                             + " FROM information_schema.triggers"
                             + " WHERE event_object_schema=%1$s AND event_object_table=%2$s"),

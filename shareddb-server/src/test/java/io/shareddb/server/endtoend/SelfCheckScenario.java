@@ -50,6 +50,9 @@ record SelfCheckScenario(Cluster cluster, EngineChoice engine, Path directory) {
             statement.execute("CREATE TABLE plain (id INT PRIMARY KEY, v INT) ENGINE=MyISAM");
             statement.execute("INSERT INTO plain VALUES (1, 0)");
             statement.execute("CREATE TABLE shape (id INT PRIMARY KEY, v INT)");
+            statement.execute("CREATE TABLE tally (id INT PRIMARY KEY AUTO_INCREMENT)");
+            statement.execute("CREATE TABLE tied (id INT PRIMARY KEY,"
+                    + " CONSTRAINT tie FOREIGN KEY (id) REFERENCES shape (id) ON DELETE CASCADE)");
         }
         cluster.awaitHealthy(LIMIT);
     }
@@ -74,6 +77,9 @@ record SelfCheckScenario(Cluster cluster, EngineChoice engine, Path directory) {
                 "UPDATE goods SET weight = 1.0000001 WHERE id = 3",
                 "INSERT INTO `no key` VALUES (1), (1)",
                 "CREATE INDEX extra ON shape (v)",
+                "ALTER TABLE tally MODIFY id INT NOT NULL",
+                "ALTER TABLE tied DROP FOREIGN KEY tie",
+                "ALTER TABLE tied ADD CONSTRAINT tie FOREIGN KEY (id) REFERENCES shape (id)",
                 "CREATE TABLE stray (id INT PRIMARY KEY)");
         Launcher.Outcome printed = Launcher.run(
                 directory,
@@ -81,7 +87,7 @@ record SelfCheckScenario(Cluster cluster, EngineChoice engine, Path directory) {
                 "check",
                 "--wait");
         assertThat(printed.exitCode()).as(printed.output()).isEqualTo(ExitCodes.CHECK_FAILED);
-        assertThat(printed.output()).contains("Differences in 4 objects on node" + (node + 1) + ".", "name=null");
+        assertThat(printed.output()).contains("Differences in 6 objects on node" + (node + 1) + ".", "name=null");
 
         JsonNode found = api().get("/v1/check").json().path("differences");
         assertThat(found)
@@ -91,7 +97,9 @@ record SelfCheckScenario(Cluster cluster, EngineChoice engine, Path directory) {
                         "checked.goods: rows",
                         "checked.no key: rows",
                         "checked.shape: definition",
-                        "checked.stray: existence");
+                        "checked.stray: existence",
+                        "checked.tally: definition",
+                        "checked.tied: definition");
         assertThat(found.at("/0/rows"))
                 .extracting(row -> row.at("/key/id").asInt())
                 .containsExactly(1, 2, 3);
