@@ -193,7 +193,7 @@ final class Reversal {
         }
 
         if (whole.statements().stream().anyMatch(statement -> statement.text().startsWith("ROLLBACK"))) {
-            throw refused("it was partly rolled back, and the log does not say which rows stayed");
+            throw refused("it was rolled back, as a whole or in part");
         }
         if (whole.tables().stream().map(TableCounts::name).anyMatch(Reversal::isOfSystem)) {
             throw refused("it changed accounts, tokens, secrets or the audit log");

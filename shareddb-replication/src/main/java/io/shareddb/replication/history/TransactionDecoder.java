@@ -26,7 +26,7 @@ public final class TransactionDecoder {
     private static final int LONGEST_STATEMENT = 10_000;
 
     private static final int OBJECT_BYTES = 32;
-    private static final Set<String> FRAME = Set.of("BEGIN", "COMMIT", "ROLLBACK");
+    private static final Set<String> FRAME = Set.of("BEGIN", "COMMIT");
 
     /** MariaDB logs passwords as they were typed. Everything behind the word that announces one is left out. */
     private static final Pattern CREDENTIALS =
