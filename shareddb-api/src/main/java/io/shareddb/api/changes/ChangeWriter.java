@@ -154,13 +154,6 @@ final class ChangeWriter implements ChangeDecoder.Listener {
     }
 
     @Override
-    public void savepoint(LoggedSql statement) throws IOException {
-        if (unannounced == null) {
-            statement(statement);
-        }
-    }
-
-    @Override
     public void omitted(@Nullable TableMapEvent table, String reason) throws IOException {
         open("omitted");
         if (table != null) {

@@ -31,9 +31,6 @@ public final class ChangeDecoder {
 
         void statement(LoggedSql statement) throws IOException;
 
-        /** A savepoint, or a rollback to one; of no interest unless the transaction's changes are. */
-        void savepoint(LoggedSql statement) throws IOException;
-
         /** Changes that cannot be shown; {@code table} is null if it is not known. */
         void omitted(@Nullable TableMapEvent table, String reason) throws IOException;
     }
@@ -45,6 +42,13 @@ public final class ChangeDecoder {
      */
     public boolean decode(TransactionRecord transaction, TableFilter filter, Listener listener)
             throws IOException, InterruptedException {
+        RolledBackEvents rolledBack = RolledBackEvents.of(transaction).orElse(null);
+        if (rolledBack == null) {
+            listener.omitted(
+                    null,
+                    "rollbacks to savepoints that cannot be traced (limit: " + RolledBackEvents.MAX_ROLLBACKS + ")");
+            return false;
+        }
         EventCursor event = new EventCursor(transaction);
         Map<Long, TableMapEvent> tables = new HashMap<>();
         while (event.next()) {
@@ -54,7 +58,7 @@ public final class ChangeDecoder {
                 statement(event, filter, listener);
             } else if (event.hasRows()) {
                 TableMapEvent table = tables.get(event.tableId());
-                if (table != null && filter.matches(table)) {
+                if (table != null && filter.matches(table) && !rolledBack.contains(event)) {
                     rows(event, table, listener);
                 }
                 if (event.endsStatement()) {
@@ -64,14 +68,13 @@ public final class ChangeDecoder {
                 listener.omitted(null, "an event of the unknown type " + event.type());
             }
         }
-        return event.type() == EventType.XA_PREPARE;
+        return event.onlyPrepares();
     }
 
     private static void statement(EventCursor event, TableFilter filter, Listener listener) throws IOException {
         LoggedSql statement = event.statement();
         switch (statement.subject()) {
-            case BOUNDARY, ACCOUNTS, SYSTEM -> {}
-            case SAVEPOINT -> listener.savepoint(statement);
+            case BOUNDARY, SAVEPOINT, ACCOUNTS, SYSTEM -> {}
             case XA -> listener.statement(statement);
             case DATABASE, OTHER -> {
                 if (event.length() > EventCursor.MAX_STATEMENT_BYTES) {

@@ -117,6 +117,11 @@ public final class EventCursor {
         fill(FLAGS + 2).setByte(FLAGS, head.getByte(FLAGS) | STATEMENT_END);
     }
 
+    /** Whether it ends the first of two phases. MySQL logs {@code XA COMMIT … ONE PHASE} as the same event, flagged. */
+    boolean onlyPrepares() {
+        return type() == EventType.XA_PREPARE && !whole().getBoolean(EventHeader.BYTES);
+    }
+
     /** Of a query event; its first megabyte. */
     public LoggedSql statement() {
         int bytes = (int) Math.min(length(), MAX_STATEMENT_BYTES);

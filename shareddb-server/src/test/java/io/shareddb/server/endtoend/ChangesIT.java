@@ -46,6 +46,8 @@ class ChangesIT {
             steps.prepare();
             steps.rowsComeWithNamesTypesAndNewSchemas();
             steps.signsAndCharacterSetsBelongToTheirColumns();
+            steps.onlyTheFirstOfTwoPhasesIsPrepared();
+            steps.rowsThatWereRolledBackAreLeftOut();
             steps.secretsStayInTheCluster();
             steps.positionsSurviveAChangeOfLeaderAndNode();
             steps.wrongRequestsAreRefused();
@@ -99,6 +101,63 @@ class ChangesIT {
                     .filteredOn(value -> !value.isNull())
                     .extracting(JsonNode::asText)
                     .containsExactly("2026", "4000000000", "-1", "ä", "ö", "é");
+        }
+
+        void onlyTheFirstOfTwoPhasesIsPrepared() throws Exception {
+            long from = nextSeq();
+            String insert = "INSERT INTO shop.kinds (i) VALUES (1)";
+            execute("XA START 'a'", insert, "XA END 'a'", "XA COMMIT 'a' ONE PHASE");
+            execute("XA START 'b'", insert, "XA END 'b'", "XA PREPARE 'b'", "XA COMMIT 'b'");
+            assertThat(changes("tables=shop.kinds&from=" + from))
+                    .filteredOn(record -> record.path("type").asText().equals("commit"))
+                    .extracting(record -> record.path("prepared").asBoolean())
+                    .containsExactly(false, true, false);
+        }
+
+        void rowsThatWereRolledBackAreLeftOut() throws Exception {
+            execute("CREATE TABLE shop.plain (i INT) ENGINE=MyISAM");
+            long from = nextSeq();
+            String insert = "INSERT INTO shop.kinds (i) VALUES ";
+            String temporary = "CREATE TEMPORARY TABLE shop.scratch (i INT)"; // makes the engine log rollbacks
+            execute("BEGIN", insert + "(-1)", temporary, "ROLLBACK");
+            execute(
+                    "BEGIN",
+                    insert + "(1)",
+                    "SAVEPOINT a",
+                    insert + "(2)",
+                    "SAVEPOINT a",
+                    insert + "(-2)",
+                    temporary,
+                    "SAVEPOINT b",
+                    insert + "(-3)",
+                    "ROLLBACK TO b",
+                    insert + "(-4)",
+                    "ROLLBACK TO A",
+                    insert + "(3)",
+                    "COMMIT");
+            execute("BEGIN", "SAVEPOINT a", insert + "(-5)", temporary, "ROLLBACK TO a", insert + "(4)", "COMMIT");
+            assertThat(values(from)).containsExactly(1, 2, 3, 4);
+            if (!mySql) { // MySQL logs no whole rollback, and refuses to mix the two kinds of tables
+                assertThat(api().send("POST", "/v1/transactions/" + from + "/revert", "{'onConflict': 'overwrite'}")
+                                .text())
+                        .contains("it was rolled back");
+                execute(
+                        "BEGIN",
+                        insert + "(6)",
+                        "SAVEPOINT a",
+                        insert + "(-6)",
+                        "INSERT INTO shop.plain VALUES (5)",
+                        "ROLLBACK TO a",
+                        "COMMIT");
+                assertThat(values(from)).containsExactly(1, 2, 3, 4, 5, 6);
+            }
+        }
+
+        private List<Integer> values(long from) throws Exception {
+            return changes("from=" + from).stream()
+                    .filter(record -> record.has("after"))
+                    .map(record -> record.at("/after/i").asInt())
+                    .toList();
         }
 
         void secretsStayInTheCluster() throws Exception {

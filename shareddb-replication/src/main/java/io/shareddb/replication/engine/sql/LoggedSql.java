@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine.sql;
 
+import java.util.Locale;
 import java.util.Set;
 
 /**
@@ -116,6 +117,16 @@ public record LoggedSql(String database, String text) {
         while (tokens.kind() != SqlTokens.Kind.END && !tokens.is(keyword)) {
             tokens.advance();
         }
+    }
+
+    /** The name that a {@code SAVEPOINT} or {@code ROLLBACK TO} ends with, without quotes and in lower case. */
+    public String savepoint() {
+        SqlTokens tokens = new SqlTokens(text, false);
+        String last = "";
+        while (tokens.advance() != SqlTokens.Kind.END) {
+            last = tokens.text();
+        }
+        return last.toLowerCase(Locale.ROOT);
     }
 
     /** Whether one of its words is {@code name}, quoted or not, in any letter case. */
