@@ -160,7 +160,8 @@ final class ConnectionLossHandler {
         int number = (open.stream().lastSequence() + 1) & 0xff;
         switch (outcome) {
             case KILLED -> {
-                if (takesError) {
+                // Engines just hang up. After error 1927, drivers would take the connection for intact.
+                if (takesError && session.isPeer()) {
                     session.refuseAndClose(ProxyErrors.killed(), number);
                 } else {
                     session.close();

@@ -397,6 +397,11 @@ final class InFlightCommand implements ResponseStream.Sink {
         failed = true;
         session.tokens().failed(error);
         session.state().diagnosed(true);
+        if (session.isKilled() && !session.isPeer()) {
+            session.recorder().failed(request);
+            session.close(); // without a word, as engines do
+            return false;
+        }
         if (backend.route().link() == ConnectionRole.READER && untouched && isForLeader(error) && !request.large()) {
             backend.answered();
             request.refusedLocally(true);

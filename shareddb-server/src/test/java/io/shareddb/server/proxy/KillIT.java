@@ -152,6 +152,26 @@ class KillIT {
     }
 
     @Test
+    void driversLearnThatTheConnectionOfAKilledStatementIsGone() throws Exception {
+        try (Connection holder = connect(leader, ALICE)) {
+            execute(holder, "LOCK TABLES t WRITE");
+            for (TestProxy there : List.of(leader, second)) {
+                try (Connection victim = connect(there, ALICE);
+                        Connection killer = connect(third, ALICE)) {
+                    long id = id(victim);
+                    String sql = "DELETE FROM t WHERE id = " + id;
+                    CompletableFuture<SQLException> ended = CompletableFuture.supplyAsync(
+                            () -> catchThrowableOfType(SQLException.class, () -> execute(victim, sql)));
+                    TestProxy.eventually(() -> engine.value("SELECT COUNT(*) FROM information_schema.processlist WHERE info = '" + sql + "'").equals("1"));
+                    execute(killer, "KILL " + id);
+                    assertThat(ended.get(1, TimeUnit.MINUTES).getSQLState()).isEqualTo("08S01");
+                }
+            }
+            execute(holder, "UNLOCK TABLES");
+        }
+    }
+
+    @Test
     void ofIdleSessions() throws Exception {
         for (TestProxy here : List.of(leader, second, third)) {
             try (Connection victim = connect(second, ALICE);
