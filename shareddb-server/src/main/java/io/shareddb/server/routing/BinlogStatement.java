@@ -20,7 +20,11 @@ public sealed interface BinlogStatement {
         /** {@code SELECT @@global.gtid_purged}. */
         SELECT_PURGED,
         /** {@code SHOW GLOBAL VARIABLES LIKE 'gtid_purged'}. */
-        SHOW_PURGED
+        SHOW_PURGED,
+        /** {@code SHOW VARIABLES LIKE 'log_slave_updates'}: whether the binlog has what other servers committed. */
+        SLAVE_UPDATES,
+        /** The same under its newer name. */
+        REPLICA_UPDATES
     }
 
     /** User variables by which a reader describes the stream that it wants. */
@@ -47,7 +51,7 @@ public sealed interface BinlogStatement {
     Pattern START = Pattern.compile("(?i)\\s*+(?:/\\*.{0,100}?\\*/\\s*+)?(?:set|show|select\\s*+@)");
 
     /** Text without this is none of them. */
-    Pattern HINT = Pattern.compile("(?i)master|slave|@source_|@rpl_|binlog|binary|gtid_purged");
+    Pattern HINT = Pattern.compile("(?i)master|slave|@source_|@rpl_|binlog|binary|gtid_purged|log_replica");
 
     /** Reads {@code sql}; empty if it is something else. */
     static Optional<BinlogStatement> parse(String sql) {
@@ -77,6 +81,8 @@ public sealed interface BinlogStatement {
             case "SHOW BINARY LOGS", "SHOW MASTER LOGS" -> Question.FILES;
             case "SELECT @@GLOBAL.GTID_PURGED" -> Question.SELECT_PURGED;
             case "SHOW GLOBAL VARIABLES LIKE GTID_PURGED" -> Question.SHOW_PURGED;
+            case "SHOW VARIABLES LIKE LOG_SLAVE_UPDATES", "SHOW GLOBAL VARIABLES LIKE LOG_SLAVE_UPDATES" -> Question.SLAVE_UPDATES;
+            case "SHOW VARIABLES LIKE LOG_REPLICA_UPDATES", "SHOW GLOBAL VARIABLES LIKE LOG_REPLICA_UPDATES" -> Question.REPLICA_UPDATES;
             default -> null;
         };
     }

@@ -50,6 +50,7 @@ class ChangesIT {
             steps.rowsThatWereRolledBackAreLeftOut();
             steps.secretsStayInTheCluster();
             steps.positionsSurviveAChangeOfLeaderAndNode();
+            steps.readersAreToldThatTheBinlogHasTheChangesOfAllNodes();
             steps.wrongRequestsAreRefused();
             steps.hugeRowsReachReplicasAndAreReportedOverHttp();
             steps.readerThatLosesItsPrivilegeIsDisconnected();
@@ -214,6 +215,15 @@ class ChangesIT {
             replicateFrom(former);
             execute("INSERT INTO shop.t (id) VALUES (13)");
             awaitReplica("SELECT GROUP_CONCAT(id ORDER BY id) FROM shop.t", "1,10,11,12,13");
+        }
+
+        void readersAreToldThatTheBinlogHasTheChangesOfAllNodes() throws SQLException {
+            try (Connection connection = cluster.connect(cluster.follower(), "");
+                    Statement statement = connection.createStatement();
+                    ResultSet row = statement.executeQuery("SHOW VARIABLES LIKE 'log_slave_updates'")) {
+                assertThat(row.next()).isTrue();
+                assertThat(row.getString("Value")).isEqualTo("ON");
+            }
         }
 
         void wrongRequestsAreRefused() throws Exception {
