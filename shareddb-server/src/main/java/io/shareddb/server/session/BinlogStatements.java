@@ -86,14 +86,17 @@ final class BinlogStatements {
             case SELECT_PURGED ->
                 TextResult.of(
                         "@@global.gtid_purged", archive.positionAt(first - 1).text());
-            case SHOW_PURGED -> variable("gtid_purged", archive.positionAt(first - 1).text());
+            case SHOW_PURGED ->
+                variable("gtid_purged", archive.positionAt(first - 1).text());
             case SLAVE_UPDATES -> variable("log_slave_updates", "ON");
             case REPLICA_UPDATES -> variable("log_replica_updates", "ON");
         };
     }
 
     private static TextResult variable(String name, String value) {
-        return new TextResult(List.of(ColumnDefinition.text("Variable_name"), ColumnDefinition.text("Value")), List.of(TextRow.of(name, value)));
+        return new TextResult(
+                List.of(ColumnDefinition.text("Variable_name"), ColumnDefinition.text("Value")),
+                List.of(TextRow.of(name, value)));
     }
 
     private TextResult status(Committed end) {

@@ -162,7 +162,9 @@ class KillIT {
                     String sql = "DELETE FROM t WHERE id = " + id;
                     CompletableFuture<SQLException> ended = CompletableFuture.supplyAsync(
                             () -> catchThrowableOfType(SQLException.class, () -> execute(victim, sql)));
-                    TestProxy.eventually(() -> engine.value("SELECT COUNT(*) FROM information_schema.processlist WHERE info = '" + sql + "'").equals("1"));
+                    TestProxy.eventually(() -> engine.value(
+                                    "SELECT COUNT(*) FROM information_schema.processlist WHERE info = '" + sql + "'")
+                            .equals("1"));
                     execute(killer, "KILL " + id);
                     assertThat(ended.get(1, TimeUnit.MINUTES).getSQLState()).isEqualTo("08S01");
                 }
