@@ -179,11 +179,7 @@ class BackupIT {
 
     @Test
     void aHugeDefinitionFailsTheBackupAndEndsNoOperator() throws Exception {
-        execute(
-                "CREATE DATABASE huge",
-                "SET @text = CONCAT('CREATE PROCEDURE huge.p() DO 1 /*', REPEAT('x', 50000000), '*/ + 1')",
-                "PREPARE huge FROM @text",
-                "EXECUTE huge");
+        execute("CREATE DATABASE huge", "CREATE PROCEDURE huge.p() DO '" + "x".repeat(50_000_000) + "'");
         try {
             assertThat(backups.failure(backups.api().send("POST", "/v1/backups", "")))
                     .contains("heap", "`huge`.`p`");
@@ -378,7 +374,8 @@ class BackupIT {
     private void killLeaderWhileRestoreWaitsFor(String object, String statement, String seq) throws Exception {
         int leader = cluster.leader();
         execute("BEGIN", "SELECT * FROM " + object + " FOR UPDATE");
-        backups.api().send("POST", "/v1/rollback", BackupClient.rollback(seq, "crash"));
+        ApiClient.Answer started = backups.api().send("POST", "/v1/rollback", BackupClient.rollback(seq, "crash"));
+        assertThat(started.status()).as(started.text()).isEqualTo(202);
         awaitStatement(statement);
         try (Connection other = cluster.connect(cluster.follower(), "crash");
                 Statement write = other.createStatement()) {

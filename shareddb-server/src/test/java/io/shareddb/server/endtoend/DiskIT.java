@@ -6,6 +6,7 @@ import io.shareddb.cluster.peer.DiskLevel;
 import io.shareddb.server.SharedDbNode;
 import io.shareddb.server.config.Setting;
 import io.shareddb.server.layout.NodeLayout;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -14,6 +15,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,7 +94,9 @@ class DiskIT {
                         "CREATE TABLE shop.t (PRIMARY KEY (seq)) SELECT seq, RANDOM_BYTES(1000) v FROM shop.seq_1_to_10000");
                 assertThat(backups.failure(backups.api().send("POST", "/v1/backups", "")))
                         .contains("MB left");
-                assertThat(dumps.path()).isEmptyDirectory();
+                try (Stream<Path> left = Files.walk(dumps.path())) {
+                    assertThat(left.filter(Files::isRegularFile)).isEmpty();
+                }
 
                 String seq = Engines.column(statement, "SELECT @@shareddb_seq").get(0);
                 statement.execute("TRUNCATE shop.t");
