@@ -31,6 +31,9 @@ public final class StatementClassifier {
         Tokenizer.Tokens tokens = Tokenizer.tokenize(sql, backslashEscapes);
         List<List<Token>> statements = split(tokens.list());
         Statement statement = classify(tokens, statements);
+        if (backslashEscapes && statement.kind() != Kind.OTHER && isSeveralWithAnsiQuotes(sql.toString())) {
+            statement = together(List.of(statement));
+        }
         for (List<Token> one : statements) {
             if (changesEvent(one)) {
                 return statement.about(
@@ -38,6 +41,13 @@ public final class StatementClassifier {
             }
         }
         return statement;
+    }
+
+    /** MySQL's answers do not tell whether a session has that mode, and a hidden statement may be a {@code COMMIT}. */
+    private static boolean isSeveralWithAnsiQuotes(String sql) {
+        return sql.contains("\\\"")
+                && sql.indexOf(';') >= 0
+                && split(Tokenizer.tokenizeWithAnsiQuotes(sql).list()).size() > 1;
     }
 
     private static Statement classify(Tokenizer.Tokens tokens, List<List<Token>> statements) {

@@ -14,16 +14,16 @@ import java.util.Locale;
  */
 final class Tokenizer {
     private final CharSequence sql;
-    private final boolean backslashEscapes;
+    private final String escapingQuotes; // those in which a backslash escapes
     private final List<Token> tokens = new ArrayList<>();
     private final List<Integer> starts = new ArrayList<>();
     private int at;
     private int start; // of what is being read
     private boolean executableComments;
 
-    private Tokenizer(CharSequence sql, boolean backslashEscapes) {
+    private Tokenizer(CharSequence sql, String escapingQuotes) {
         this.sql = sql;
-        this.backslashEscapes = backslashEscapes;
+        this.escapingQuotes = escapingQuotes;
     }
 
     /**
@@ -41,7 +41,16 @@ final class Tokenizer {
 
     /** @param backslashEscapes false when the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES} */
     static Tokens tokenize(CharSequence sql, boolean backslashEscapes) {
-        Tokenizer tokenizer = new Tokenizer(sql, backslashEscapes);
+        return read(sql, backslashEscapes ? "'\"" : "");
+    }
+
+    /** As under {@code ANSI_QUOTES}, where a backslash in double quotes is part of a name. */
+    static Tokens tokenizeWithAnsiQuotes(CharSequence sql) {
+        return read(sql, "'");
+    }
+
+    private static Tokens read(CharSequence sql, String escapingQuotes) {
+        Tokenizer tokenizer = new Tokenizer(sql, escapingQuotes);
         tokenizer.run();
         return new Tokens(tokenizer.tokens, tokenizer.executableComments, tokenizer.starts);
     }
@@ -117,7 +126,7 @@ final class Tokenizer {
         int start = ++at;
         while (at < sql.length()) {
             char c = sql.charAt(at);
-            if (c == '\\' && backslashEscapes && quote != '`') {
+            if (c == '\\' && escapingQuotes.indexOf(quote) >= 0) {
                 at += 2;
             } else if (c == quote && peek(1) == quote) {
                 at += 2;

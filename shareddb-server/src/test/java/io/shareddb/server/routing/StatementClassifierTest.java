@@ -378,4 +378,14 @@ class StatementClassifierTest {
         assertThat(KillStatement.parse("KILL QUERY ID 7")).isEmpty();
         assertThat(KillStatement.parse("KILL 99999999999999999999")).isEmpty();
     }
+
+    @Test
+    void ansiQuotesHideNoCommit() {
+        assertThat(StatementClassifier.classify("select 1 \"\\\";commit;#\"").mayCommit(true))
+                .isTrue();
+        assertThat(StatementClassifier.classify("select '\\\";commit;#'").mayCommit(true))
+                .isFalse();
+        assertThat(StatementClassifier.classify("select \"a\\\"b\";").mayCommit(true))
+                .isFalse();
+    }
 }
