@@ -38,13 +38,13 @@ final class ChaosRun {
     private final Settings settings;
     private final Schedule schedule;
     private final Report report = new Report();
-    private final long endNanos;
+    private long endNanos;
 
     /**
      * What to do.
      *
      * @param seed of the schedule
-     * @param duration after which no further fault is begun
+     * @param duration from the formation of the cluster, after which no further fault is begun
      * @param faultsPerRound after which everything is checked
      * @param directory for nodes, histories and reports; emptied first, and of nodes when nothing was found
      */
@@ -61,7 +61,6 @@ final class ChaosRun {
     private ChaosRun(Settings settings) {
         this.settings = settings;
         this.schedule = new Schedule(settings.seed(), settings.kinds());
-        this.endNanos = System.nanoTime() + settings.duration().toNanos();
     }
 
     /** Runs it; blocks. */
@@ -85,6 +84,7 @@ final class ChaosRun {
             report.say("kinds", ids(settings.kinds().stream().filter(nodes::can)));
             report.say("not possible here", ids(settings.kinds().stream().filter(kind -> !nodes.can(kind))));
             nodes.awaitInSync(FORMED);
+            endNanos = System.nanoTime() + settings.duration().toNanos();
             int round = 0;
             while (more() && report.violations().isEmpty()) {
                 round(nodes, ++round);
@@ -181,7 +181,7 @@ final class ChaosRun {
         }
         int leader = Poll.value(() -> "a leader; " + nodes.describe(), RECOVERED, nodes::leader);
         int node = fault.leader() ? leader : (leader + 1 + random.nextInt(nodes.count() - 1)) % nodes.count();
-        boolean overlaps = !nodes.ready();
+        boolean overlaps = isRecovering(nodes);
         log.info("{} at node{}", fault, node + 1);
         history.note("fault", fault + " at node" + (node + 1));
         long from = history.millis();
@@ -211,6 +211,14 @@ final class ChaosRun {
         Duration silence = history.longestSilence(from, history.millis());
         log.info("{}: no write for {} ms, recovered after {} ms", fault, silence.toMillis(), recovery.toMillis());
         report.fault(fault.group() + (overlaps ? ", overlapping" : ""), silence, recovery);
+    }
+
+    private static boolean isRecovering(Nodes nodes) throws InterruptedException {
+        try {
+            return !nodes.ready();
+        } catch (IOException | IllegalStateException e) { // a node does not answer
+            return true;
+        }
     }
 
     private static boolean lasts(FaultKind kind) {
