@@ -66,7 +66,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     @Override
     public void statement(TransactionOverview.LoggedStatement statement) {
         if (!HARMLESS.matcher(statement.text()).lookingAt()) {
-            throw new NotInvertibleException("a definition has changed");
+            throw new NotInvertibleException("a definition has changed, or logged rows were rolled back");
         }
     }
 
