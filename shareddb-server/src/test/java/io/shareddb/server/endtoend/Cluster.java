@@ -37,18 +37,25 @@ final class Cluster implements AutoCloseable {
     private static final Duration READY = Duration.ofMinutes(3);
     private static final Duration STOPPED = Duration.ofMinutes(1);
 
+    /** Halves the processor time of a young operator, but slows TLS: not for tests that copy much data. */
+    private static final Map<String, String> FIRST_COMPILER = Map.of("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+
     private final HttpClient http = HttpClient.newBuilder()
             .connectTimeout(Duration.ofSeconds(2))
             .version(HttpClient.Version.HTTP_1_1)
             .build();
     private final List<String> settings;
+    private final Map<String, String> environment;
     private final EngineChoice engine;
     private final Path directory;
     private final int firstPort;
     private Process up;
     private List<String> compared = List.of();
 
-    private Cluster(EngineChoice engine, Path directory, int firstPort, List<String> settings) throws IOException {
+    private Cluster(
+            EngineChoice engine, Path directory, int firstPort, List<String> settings, Map<String, String> environment)
+            throws IOException {
+        this.environment = environment;
         this.settings = settings;
         this.engine = engine;
         this.directory = directory;
@@ -75,17 +82,17 @@ final class Cluster implements AutoCloseable {
         for (String setting : settings) {
             options.addAll(List.of("--set", setting));
         }
-        return new Cluster(engine, directory, FreePorts.block(4 * NODES), options);
+        return new Cluster(engine, directory, FreePorts.block(4 * NODES), options, Map.of());
     }
 
     /** The same on some engine. */
     static Cluster startSteady(EngineChoice engine, Path directory) throws IOException {
-        return new Cluster(engine, directory, FreePorts.block(4 * NODES), List.of("--set", "LEADER_TIMEOUT=10s"));
+        return new Cluster(
+                engine, directory, FreePorts.block(4 * NODES), List.of("--set", "LEADER_TIMEOUT=10s"), FIRST_COMPILER);
     }
 
     private Process launch() throws IOException {
-        // The second compiler takes half the processor time of a young operator. Chaos runs keep it.
-        return Launcher.start(output(), Map.of("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1"), options());
+        return Launcher.start(output(), environment, options());
     }
 
     /** The arguments of {@code up}. */
