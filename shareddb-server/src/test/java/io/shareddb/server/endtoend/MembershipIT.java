@@ -47,7 +47,7 @@ class MembershipIT {
 
     @BeforeEach
     void start() throws IOException {
-        cluster = Cluster.startSteady(engine, directory.resolve("cluster"));
+        cluster = Cluster.start(engine, directory.resolve("cluster"), "LEADER_TIMEOUT=10s");
         cluster.awaitReady();
     }
 
