@@ -3,7 +3,12 @@
 # one run, in rounds of one cell right after the other, and prints medians and ratios to the plain engine of the same round.
 #
 #   bench/compare.sh [--rounds 3] [--seconds 5] [--warm-up 20] [--threads "1 16 64"] [--workloads "point_select read_write insert"] [--engine-binary PATH]
-#                    [--targets "plain leader"]
+#                    [--targets "plain leader"] [--baseline DIRECTORY]
+#
+# --baseline names another checkout of Shared DB. Its cluster runs in the same rounds, as baseline-leader and baseline-follower.
+#
+# Two further workloads are point selects while four other connections insert 200 rows a second: select_local_writes has them on the
+# node that reads, select_remote_writes on the leader.
 #
 # A further workload, connect, is clients that connect for each row that they read. A further target, semisync (MariaDB only), is what the
 # engine offers itself: a durable source whose commits wait for one of two replicas (semi-sync, AFTER_SYNC).
@@ -15,7 +20,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-rounds=3 seconds=5 warm_up=20 threads="1 16 64" workloads="point_select read_write insert" engine=() only=
+rounds=3 seconds=5 warm_up=20 threads="1 16 64" workloads="point_select read_write insert" engine=() only= baseline=
 while [ $# -gt 0 ]; do
   case "$1" in
     --rounds) rounds=$2 ;;
@@ -24,8 +29,9 @@ while [ $# -gt 0 ]; do
     --threads) threads=$2 ;;
     --workloads) workloads=$2 ;;
     --targets) only=$2 ;;
+    --baseline) baseline=$2 ;;
     --engine-binary) engine=(--engine-binary "$2") ;;
-    *) sed -n '2,15p' "$0" >&2; exit 2 ;;
+    *) sed -n '2,/^set /{/^#/p}' "$0" >&2; exit 2 ;;
   esac
   shift 2
 done
@@ -33,7 +39,8 @@ command -v sysbench >/dev/null || { echo "compare: sysbench is not installed (De
 
 dir=$(mktemp -d "${TMPDIR:-/tmp}/shareddb-bench.XXXXXX")
 base=${BENCH_PORT:-23300} # plain engine, then HAProxy, then the cluster's
-plain_port=$base haproxy_port=$((base + 1)) semisync_port=$((base + 2)) mysql_port=$((base + 10)) ui_port=$((base + 20)) api_port=$((base + 30))
+plain_port=$base haproxy_port=$((base + 1)) semisync_port=$((base + 2))
+declare -A ports=([plain]=$plain_port [haproxy]=$haproxy_port [semisync]=$semisync_port)
 pids=()
 cleanup() {
   for pid in "${pids[@]}"; do kill "$pid" 2>/dev/null || true; done
@@ -49,15 +56,6 @@ wait_port() { # port, seconds, what
   exit 1
 }
 
-echo "starting a cluster of three nodes" >&2
-./shareddb up --dir "$dir/cluster" --mysql-port "$mysql_port" --ui-port "$ui_port" --api-port "$api_port" \
-  --password bench "${engine[@]}" >"$dir/up.log" 2>&1 &
-pids+=($!)
-for _ in $(seq 600); do
-  curl -fsS -u root:bench "http://127.0.0.1:$ui_port/v1/cluster" >"$dir/cluster.json" 2>/dev/null && grep -q '"LEADING"' "$dir/cluster.json" && break
-  kill -0 "${pids[0]}" 2>/dev/null || { cat "$dir/up.log" >&2; exit 1; }
-  sleep 0.2
-done
 port_of_role() { # state: port of the first node in it
   python3 - "$dir/cluster.json" "$1" <<'PY'
 import json, sys
@@ -65,12 +63,23 @@ nodes = json.load(open(sys.argv[1]))["nodes"]
 print(next(n["mysql"].rsplit(":", 1)[1] for n in nodes if n["state"] == sys.argv[2]))
 PY
 }
-for _ in $(seq 600); do
-  curl -fsS -u root:bench "http://127.0.0.1:$ui_port/v1/cluster" >"$dir/cluster.json" &&
-    [ "$(grep -o '"FOLLOWING"' "$dir/cluster.json" | wc -l)" -ge 2 ] && break
-  sleep 0.2
-done
-leader_port=$(port_of_role LEADING) follower_port=$(port_of_role FOLLOWING)
+start_cluster() { # checkout, prefix of its targets, first MySQL port
+  echo "starting a $2cluster of three nodes" >&2
+  "$1/shareddb" up --dir "$dir/$2cluster" --mysql-port "$3" --ui-port $(($3 + 10)) --api-port $(($3 + 20)) \
+    --password bench "${engine[@]}" >"$dir/$2up.log" 2>&1 &
+  pids+=($!)
+  for _ in $(seq 600); do
+    curl -fsS -u root:bench "http://127.0.0.1:$(($3 + 10))/v1/cluster" >"$dir/cluster.json" 2>/dev/null &&
+      [ "$(grep -oE '"(LEADING|FOLLOWING)"' "$dir/cluster.json" | wc -l)" -ge 3 ] && break
+    kill -0 "${pids[-1]}" 2>/dev/null || { cat "$dir/$2up.log" >&2; exit 1; }
+    sleep 0.5
+  done
+  ports[$2leader]=$(port_of_role LEADING)
+  ports[$2follower]=$(port_of_role FOLLOWING)
+  mariadb --no-defaults --protocol=tcp -h 127.0.0.1 -P "${ports[$2leader]}" -u root -pbench -e 'CREATE DATABASE sbtest'
+}
+[ -z "$baseline" ] || start_cluster "$baseline" baseline- $((base + 50))
+start_cluster . '' $((base + 10))
 
 # The plain engine, and the three that replicate natively: the cluster's own binary on fresh data, durable, with binlog, and otherwise as
 # the cluster's engines are started.
@@ -166,23 +175,27 @@ CFG
 else
   echo "compare: haproxy is not installed, its column is left out" >&2
 fi
-targets="$targets leader follower"
+targets="$targets leader follower${baseline:+ baseline-leader baseline-follower}"
 targets=${only:-$targets}
 
-run() { # target, workload, threads, command, seconds
-  local port user=root
-  case "$1" in
-    plain) port=$plain_port user=bench ;;
-    haproxy) port=$haproxy_port user=bench ;;
-    semisync) port=$semisync_port user=bench ;;
-    leader) port=$leader_port ;;
-    follower) port=$follower_port ;;
+run() { # target, workload, threads, command, seconds, further options of sysbench
+  local port=${ports[$1]} user=bench writers=
+  case "$1" in *leader | *follower) user=root ;; esac
+  case "$2" in
+    select_local_writes) writers=$1 ;;
+    select_remote_writes) writers=${1/follower/leader} ;;
   esac
+  if [ -n "$writers" ]; then
+    run "$writers" insert 4 run "$5" --rate=200 >>"$dir/writers.log" &
+    run "$1" point_select "${@:3}"
+    wait $!
+    return
+  fi
   local script=oltp_$2 tables=(--tables=4 --table-size=20000 --db-ps-mode=disable --rand-type=uniform)
   [ "$2" = connect ] && script=bench/connect.lua tables=()
   sysbench "$script" --db-driver=mysql --mysql-host=127.0.0.1 --mysql-port="$port" --mysql-user="$user" \
     --mysql-password=bench --mysql-db=sbtest "${tables[@]}" \
-    --threads="$3" --time="$5" --report-interval=0 --percentile=50 "$4"
+    --threads="$3" --time="$5" --report-interval=0 --percentile=50 "${@:6}" "$4"
 }
 settle() { # until nobody works off what an earlier target left behind: replicas that are late would take the next one's processors
   python3 - <<'PY'
@@ -200,9 +213,9 @@ for _ in range(120):
 PY
 }
 echo "loading tables" >&2
-mariadb --no-defaults --protocol=tcp -h 127.0.0.1 -P "$leader_port" -u root -pbench -e 'CREATE DATABASE sbtest'
 run plain insert 1 prepare 1 >"$dir/prepare.log"
 run leader insert 1 prepare 1 >>"$dir/prepare.log"
+[ -z "$baseline" ] || run baseline-leader insert 1 prepare 1 >>"$dir/prepare.log"
 case " $only " in *" semisync "*) run semisync insert 1 prepare 1 >>"$dir/prepare.log" ;; esac
 
 echo "warming up: $warm_up s on each target" >&2 # operators compile what they run often
@@ -242,7 +255,7 @@ PY
 done
 echo
 echo "Stages of a commit on the leader since it started, microseconds:"
-leader_ui=$((ui_port + leader_port - mysql_port))
+leader_ui=$((ports[leader] + 10))
 curl -fsS -u root:bench "http://127.0.0.1:$leader_ui/v1/timings" | python3 -c '
 import json, sys
 for stage, f in json.load(sys.stdin).items():
