@@ -9,7 +9,7 @@ import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.replication.archive.TransactionRecord;
 import io.shareddb.replication.changes.ChangeDecoder;
-import io.shareddb.replication.engine.sql.LoggedSql;
+import io.shareddb.replication.engine.parser.LoggedSql;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;

@@ -4,7 +4,7 @@ import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.replication.archive.LoggedDefinition;
-import io.shareddb.replication.engine.sql.DefinitionScope;
+import io.shareddb.replication.engine.parser.DefinitionScope;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

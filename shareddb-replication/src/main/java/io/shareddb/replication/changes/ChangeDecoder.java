@@ -7,7 +7,7 @@ import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.replication.archive.TransactionRecord;
-import io.shareddb.replication.engine.sql.LoggedSql;
+import io.shareddb.replication.engine.parser.LoggedSql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.replication.archive.TransactionRecord;
-import io.shareddb.replication.engine.sql.LoggedSql;
+import io.shareddb.replication.engine.parser.LoggedSql;
 import io.shareddb.replication.log.LogCorruptException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package io.shareddb.replication.changes;
 
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.replication.archive.TransactionRecord;
-import io.shareddb.replication.engine.sql.LoggedSql;
+import io.shareddb.replication.engine.parser.LoggedSql;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

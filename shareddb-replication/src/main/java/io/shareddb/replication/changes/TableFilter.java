@@ -1,7 +1,7 @@
 package io.shareddb.replication.changes;
 
 import io.shareddb.protocol.binlog.row.TableMapEvent;
-import io.shareddb.replication.engine.sql.LoggedSql;
+import io.shareddb.replication.engine.parser.LoggedSql;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;

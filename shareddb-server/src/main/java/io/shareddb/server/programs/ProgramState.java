@@ -1,8 +1,8 @@
 package io.shareddb.server.programs;
 
 import io.netty.channel.Channel;
-import io.shareddb.replication.engine.sql.NameKey;
-import io.shareddb.replication.engine.sql.UsedNames;
+import io.shareddb.replication.engine.parser.NameKey;
+import io.shareddb.replication.engine.parser.UsedNames;
 import io.shareddb.server.programs.SessionEffects.Trait;
 import io.shareddb.server.routing.Statement;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.shareddb.replication.engine.mariadb;
 
-import io.shareddb.replication.engine.sql.DynamicSql;
+import io.shareddb.replication.engine.parser.DynamicSql;
 
 /**
  * Makes the engine itself look at statements that are put together where no proxy sees them: in routines, events and

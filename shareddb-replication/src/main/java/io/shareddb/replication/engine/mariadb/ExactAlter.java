@@ -1,11 +1,11 @@
 package io.shareddb.replication.engine.mariadb;
 
-import io.shareddb.replication.engine.sql.AlterTable;
-import io.shareddb.replication.engine.sql.AlterTable.Item;
-import io.shareddb.replication.engine.sql.AlterTable.KeyAttribute;
-import io.shareddb.replication.engine.sql.AlterTable.NewColumn;
-import io.shareddb.replication.engine.sql.DefinitionText.Definition;
-import io.shareddb.replication.engine.sql.SessionCall;
+import io.shareddb.replication.engine.parser.AlterTable;
+import io.shareddb.replication.engine.parser.AlterTable.Item;
+import io.shareddb.replication.engine.parser.AlterTable.KeyAttribute;
+import io.shareddb.replication.engine.parser.AlterTable.NewColumn;
+import io.shareddb.replication.engine.parser.DefinitionText.Definition;
+import io.shareddb.replication.engine.parser.SessionCall;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.shareddb.replication.engine.mariadb;
 
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.StatementPolicy.Refusal;
-import io.shareddb.replication.engine.sql.AlterTable;
-import io.shareddb.replication.engine.sql.DefinitionText;
-import io.shareddb.replication.engine.sql.DefinitionText.Definition;
-import io.shareddb.replication.engine.sql.DefinitionText.Prepared;
-import io.shareddb.replication.engine.sql.RoleGrants;
+import io.shareddb.replication.engine.parser.AlterTable;
+import io.shareddb.replication.engine.parser.DefinitionText;
+import io.shareddb.replication.engine.parser.DefinitionText.Definition;
+import io.shareddb.replication.engine.parser.DefinitionText.Prepared;
+import io.shareddb.replication.engine.parser.RoleGrants;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

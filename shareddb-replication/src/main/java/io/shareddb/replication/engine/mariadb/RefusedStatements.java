@@ -1,8 +1,8 @@
 package io.shareddb.replication.engine.mariadb;
 
-import io.shareddb.replication.engine.sql.RefusalTable;
-import io.shareddb.replication.engine.sql.RefusalTable.Statement;
-import io.shareddb.replication.engine.sql.RefusalTable.Variable;
+import io.shareddb.replication.engine.parser.RefusalTable;
+import io.shareddb.replication.engine.parser.RefusalTable.Statement;
+import io.shareddb.replication.engine.parser.RefusalTable.Variable;
 import java.util.List;
 import java.util.Set;
 

@@ -2,9 +2,9 @@ package io.shareddb.replication.engine.mysql;
 
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.StatementPolicy.Refusal;
-import io.shareddb.replication.engine.sql.AlterTable;
-import io.shareddb.replication.engine.sql.DefinitionText;
-import io.shareddb.replication.engine.sql.DefinitionText.Definition;
+import io.shareddb.replication.engine.parser.AlterTable;
+import io.shareddb.replication.engine.parser.DefinitionText;
+import io.shareddb.replication.engine.parser.DefinitionText.Definition;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;

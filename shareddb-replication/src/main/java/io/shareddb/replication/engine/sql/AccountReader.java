@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine.sql;
 
+import io.shareddb.replication.engine.parser.SqlTokens;
 import io.shareddb.protocol.auth.CachingSha2Password;
 import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.wire.Bytes;

@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine.sql;
 
+import io.shareddb.replication.engine.parser.RefusalTable;
 import io.shareddb.replication.engine.EngineException;
 import java.sql.SQLException;
 import java.util.ArrayList;

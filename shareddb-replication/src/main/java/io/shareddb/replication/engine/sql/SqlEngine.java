@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine.sql;
 
+import io.shareddb.replication.engine.parser.RefusalTable;
 import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;

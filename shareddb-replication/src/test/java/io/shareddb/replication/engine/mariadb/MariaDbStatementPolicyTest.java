@@ -6,7 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.replication.engine.StatementPolicy;
 import io.shareddb.replication.engine.StatementPolicy.Refusal;
-import io.shareddb.replication.engine.sql.RefusalTableCheck;
+import io.shareddb.replication.engine.parser.RefusalTableCheck;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

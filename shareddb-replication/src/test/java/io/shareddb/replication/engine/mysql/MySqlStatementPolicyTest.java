@@ -3,7 +3,7 @@ package io.shareddb.replication.engine.mysql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.replication.engine.StatementPolicy;
-import io.shareddb.replication.engine.sql.RefusalTableCheck;
+import io.shareddb.replication.engine.parser.RefusalTableCheck;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,6 +1,6 @@
-package io.shareddb.replication.engine.sql;
+package io.shareddb.replication.engine.parser;
 
-import io.shareddb.replication.engine.sql.SqlTokens.Kind;
+import io.shareddb.replication.engine.parser.SqlTokens.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
-package io.shareddb.replication.engine.sql;
+package io.shareddb.replication.engine.parser;
 
 import io.shareddb.replication.engine.EngineAccess;
-import io.shareddb.replication.engine.sql.SqlTokens.Kind;
+import io.shareddb.replication.engine.parser.SqlTokens.Kind;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.shareddb.replication.engine.sql;
+package io.shareddb.replication.engine.parser;
 
 import java.util.List;
 import java.util.Optional;
@@ -85,7 +85,7 @@ public record RefusalTable(
         }
     }
 
-    Optional<Variable> variable(String upperName) {
+    public Optional<Variable> variable(String upperName) {
         return variables.stream()
                 .filter(variable -> variable.matches(upperName))
                 .findFirst();

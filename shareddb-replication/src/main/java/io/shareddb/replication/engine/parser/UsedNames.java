@@ -1,4 +1,4 @@
-package io.shareddb.replication.engine.sql;
+package io.shareddb.replication.engine.parser;
 
 import java.util.HashSet;
 import java.util.Set;

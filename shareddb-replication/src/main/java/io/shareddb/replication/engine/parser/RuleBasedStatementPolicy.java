@@ -1,9 +1,9 @@
-package io.shareddb.replication.engine.sql;
+package io.shareddb.replication.engine.parser;
 
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.StatementPolicy;
-import io.shareddb.replication.engine.sql.RefusalTable.Variable;
-import io.shareddb.replication.engine.sql.SqlTokens.Kind;
+import io.shareddb.replication.engine.parser.RefusalTable.Variable;
+import io.shareddb.replication.engine.parser.SqlTokens.Kind;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,12 +1,12 @@
-package io.shareddb.replication.engine.sql;
+package io.shareddb.replication.engine.parser;
 
 /**
  * Cuts SQL text into tokens, one at a time and without copying. Comments are skipped; the content of executable ones
  * ({@code /*!…}, {@code /*M!…}) counts as SQL whatever version they name. One thread.
  * @see <a href="https://mariadb.com/kb/en/comment-syntax/">manual</a>
  */
-final class SqlTokens {
-    enum Kind {
+public final class SqlTokens {
+    public enum Kind {
         /** A keyword, name or number, not quoted. */
         WORD,
         /** {@code `name`}. */
@@ -30,12 +30,12 @@ final class SqlTokens {
     private int start; // of what the token means: inside of quotes
     private int end;
 
-    SqlTokens(CharSequence sql, boolean backslashEscapes) {
+    public SqlTokens(CharSequence sql, boolean backslashEscapes) {
         this.sql = sql;
         this.backslashEscapes = backslashEscapes;
     }
 
-    Kind kind() {
+    public Kind kind() {
         return kind;
     }
 
@@ -53,7 +53,7 @@ final class SqlTokens {
         next = mark;
     }
 
-    Kind advance() {
+    public Kind advance() {
         kind = read();
         return kind;
     }
@@ -188,7 +188,7 @@ final class SqlTokens {
     }
 
     /** The present token is this keyword, not quoted. {@code keyword} is in upper case. */
-    boolean is(String keyword) {
+    public boolean is(String keyword) {
         return kind == Kind.WORD && matches(keyword);
     }
 
@@ -218,7 +218,7 @@ final class SqlTokens {
     }
 
     /** What the token says, with quotes undone; copies. */
-    String text() {
+    public String text() {
         StringBuilder text = new StringBuilder(end - start);
         char quote = start > 0 ? sql.charAt(start - 1) : 0;
         for (int i = start; i < end; i++) {
