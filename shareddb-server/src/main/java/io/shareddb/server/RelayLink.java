@@ -86,6 +86,11 @@ final class RelayLink implements AppliedWait, AutoCloseable {
         return engine.family().administer(engine.access()).awaitApplied(position, timeout);
     }
 
+    @Override
+    public long prepareForDefinition(long known) {
+        return engine.family().administer(engine.access()).prepareForDefinition(known);
+    }
+
     /** The address that packets to the engine have as their source; none is sent. */
     private static String towards(EngineAccess access) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {

@@ -82,6 +82,18 @@ public interface Engine {
     default void shareVariables() {}
 
     /**
+     * Gives the appliers of an engine that follows the global variables under which the leader executed the next
+     * definition. They have applied everything before it. Appliers keep the values that they began with, so they are
+     * restarted after a change. Any thread.
+     *
+     * @param known what the last call returned since the engine was told to follow; 0 at first
+     * @return the number of the newest change that the appliers have now
+     */
+    default long prepareForDefinition(long known) {
+        return known;
+    }
+
+    /**
      * The same for an engine that leads, at once: returns when a majority has what was set. Which events are disabled
      * is kept along with it.
      */

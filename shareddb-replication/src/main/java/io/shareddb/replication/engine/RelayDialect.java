@@ -6,8 +6,8 @@ import java.util.List;
 
 /** How a binlog server answers this kind of engine, and what it rewrites in events. Stateless. */
 public interface RelayDialect {
-    /** What {@link #waitsForEarlier} looks at. */
-    int HEAD_BYTES = 64;
+    /** What {@link #isDefinition} looks at. */
+    int HEAD_BYTES = 256;
 
     /** The version to greet with, so that the engine takes us for its like. */
     String greetingVersion();
@@ -25,12 +25,12 @@ public interface RelayDialect {
     void writeOpening(EnginePosition from, ByteBuf out);
 
     /**
-     * Whether the engine may see this transaction only after it has applied all earlier ones, because it does not see
-     * to that itself.
+     * Whether the transaction is a statement that the engine executes itself. It gets such a one only after it has
+     * applied all earlier ones, which may change global variables.
      *
-     * @param head the first bytes of the transaction's first event, {@link #HEAD_BYTES} if it has as many; not changed
+     * @param head the first bytes of the transaction, {@link #HEAD_BYTES} if it has as many; not changed
      */
-    boolean waitsForEarlier(ByteBuf head);
+    boolean isDefinition(ByteBuf head);
 
     /** The server id that the relay goes by, in events that it makes. */
     long serverId();

@@ -1,5 +1,6 @@
 package io.shareddb.replication.relay;
 
+import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.gtid.EnginePosition;
 import java.time.Duration;
@@ -21,5 +22,10 @@ public interface AppliedWait {
     /** Whether the engine may receive transaction {@code seq} now; see {@link RelayGate#await}. */
     default boolean admits(long seq, Duration timeout) throws InterruptedException {
         return true;
+    }
+
+    /** The engine has applied everything, and gets a definition next; see {@link Engine#prepareForDefinition}. */
+    default long prepareForDefinition(long known) {
+        return known;
     }
 }

@@ -48,7 +48,7 @@ final class BinlogDumpSession implements Runnable {
     private volatile long served;
     private final ByteBuf head = Unpooled.buffer(RelayDialect.HEAD_BYTES);
     private EnginePosition sent; // what the engine has when it has applied all that was sent
-    private EnginePosition known; // what it has applied
+    private long variables; // the newest change of global variables that its appliers have
     private long lastWrite = System.nanoTime();
     private long epoch;
     private boolean started;
@@ -72,7 +72,7 @@ final class BinlogDumpSession implements Runnable {
         this.channel = channel;
         this.from = from;
         this.sent = from;
-        this.known = from;
+        
         this.silence = heartbeat.isZero() ? Duration.ofSeconds(30) : heartbeat.dividedBy(2);
     }
 
@@ -168,7 +168,7 @@ final class BinlogDumpSession implements Runnable {
             }
             if (next != null) {
                 beforeTransaction(next.epoch(), events);
-                if (dialect.waitsForEarlier(headOf(next))) {
+                if (dialect.isDefinition(headOf(next))) {
                     awaitEarlier(events, out);
                 }
                 awaitAdmission(next.seq(), events, out);
@@ -200,17 +200,13 @@ final class BinlogDumpSession implements Runnable {
     }
 
     private void awaitEarlier(EventStream events, PacketStream out) throws IOException, InterruptedException {
-        while (!known.equals(sent)) {
+        do {
+            heartbeatWhenDue(events);
             out.flush();
             if (!isOpen()) {
                 throw new IOException("the engine closed the connection");
             }
-            if (hasApplied(sent)) {
-                known = sent;
-            } else {
-                heartbeatWhenDue(events);
-            }
-        }
+        } while (!isReadyForDefinition());
     }
 
     private void awaitAdmission(long seq, EventStream events, PacketStream out)
@@ -224,9 +220,13 @@ final class BinlogDumpSession implements Runnable {
         }
     }
 
-    private boolean hasApplied(EnginePosition position) throws InterruptedException {
+    private boolean isReadyForDefinition() throws InterruptedException {
         try {
-            return applied.await(position, CHECK);
+            if (!sent.equals(from) && !applied.await(sent, CHECK)) {
+                return false;
+            }
+            variables = applied.prepareForDefinition(variables);
+            return true;
         } catch (EngineException e) {
             log.debug("cannot ask the engine what it has applied: {}", e.toString());
             boolean unused = closed.await(CHECK.toMillis(), TimeUnit.MILLISECONDS);

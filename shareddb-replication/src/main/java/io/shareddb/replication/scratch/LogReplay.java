@@ -32,16 +32,17 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
     public void into(ScratchEngine scratch, Workspace workspace, LongConsumer sent) throws IOException {
         EngineFamily family = scratch.family();
         Engine engine = family.administer(scratch.access());
-        EventLoopGroup loop = EventLoops.start(1, "replay");
+        UpTo applier = new UpTo(engine, toSeq);
+EventLoopGroup loop = EventLoops.start(1, "replay");
         try (BinlogServer relay = new BinlogServer(
-                RelayConfig.onLoopback(), family, archive, new UpTo(engine, toSeq), loop, new SecureRandom())) {
+                RelayConfig.onLoopback(), family, archive, applier, loop, new SecureRandom())) {
             engine.assumePosition(family.position(from));
             engine.follow(relay.address(), family.position(from));
             scratch.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
             while (!engine.awaitApplied(to, LOOK)) {
                 workspace.report("replays the log up to transaction " + toSeq);
                 sent.accept(relay.served());
-                EngineState state = engine.state();
+                EngineState state = applier.state();
                 if (!state.following()) {
                     throw new EngineException(
                             "cannot replay the log after " + state.applied().text() + ": "
@@ -60,6 +61,16 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
         @Override
         public boolean await(EnginePosition position, Duration timeout) {
             return engine.awaitApplied(position, timeout);
+        }
+
+        @Override
+        public synchronized long prepareForDefinition(long known) {
+            return engine.prepareForDefinition(known);
+        }
+
+        /** Never that of a moment in which the applier is restarted. */
+        synchronized EngineState state() {
+            return engine.state();
         }
 
         @Override

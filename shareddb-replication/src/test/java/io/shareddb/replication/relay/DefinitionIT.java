@@ -130,6 +130,25 @@ class DefinitionIT {
         }
     }
 
+    /** The follower begins when the leader has long had other values again. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
+    void appliersHaveTheGlobalVariablesOfEachDefinition(TestEngines.Choice choice) throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+            TestEngine leader = fixture.leader();
+            run(leader, "CREATE DATABASE d", "CREATE TABLE d.t (n INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)");
+            for (int digits : List.of(9, 2, 4)) {
+                run(leader, "SET GLOBAL div_precision_increment = " + digits);
+                leader.administration().recordVariables();
+                run(leader, "ALTER TABLE d.t ADD c" + digits + " VARCHAR(20) DEFAULT (CONCAT(n / 3))");
+            }
+            TestEngine follower = fixture.follower();
+            fixture.awaitApplied(follower);
+
+            assertThat(follower.query("SELECT * FROM d.t")).containsExactly(List.of("1", "0.333333333", "0.33", "0.3333"));
+        }
+    }
+
     /** Ids that were rolled back are used up on the leader alone. */
     private static List<String> withoutCounters(List<String> content) {
         return content.stream()

@@ -1,5 +1,6 @@
 package io.shareddb.replication.relay;
 
+import io.shareddb.replication.gtid.EnginePosition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -98,9 +99,17 @@ final class ReplicationFixture implements AutoCloseable {
     /** Feeds the engine that {@link #follow}s it. */
     BinlogServer relay(RelayConfig config) throws Exception {
         AtomicReference<@Nullable TestEngine> fed = new AtomicReference<>();
-        BinlogServer relay = relay(config, (position, timeout) -> Objects.requireNonNull(fed.get())
-                .administration()
-                .awaitApplied(position, timeout));
+        BinlogServer relay = relay(config, new AppliedWait() {
+            @Override
+            public boolean await(EnginePosition position, Duration timeout) {
+                return Objects.requireNonNull(fed.get()).administration().awaitApplied(position, timeout);
+            }
+
+            @Override
+            public long prepareForDefinition(long known) {
+                return Objects.requireNonNull(fed.get()).administration().prepareForDefinition(known);
+            }
+        });
         followers.put(relay, fed);
         return relay;
     }

@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine.mariadb;
 
+import io.shareddb.replication.engine.sql.ApplierLock;
 import io.shareddb.replication.engine.DivergedException;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
@@ -56,13 +57,14 @@ final class MariaDbEngine extends SqlEngine {
                             "SELECT @@GLOBAL.gtid_slave_pos AS applied, @@GLOBAL.gtid_binlog_pos AS originated,"
                                     + " @@GLOBAL.read_only AS readonly")
                     .orElseThrow();
+boolean held = ApplierLock.isTaken(session); // asked first: it is given back when the applier runs again
             Optional<Map<String, @Nullable String>> slave = replication(session);
             return new EngineState(
                     MariaDbPosition.parse(AdminSession.text(own, "applied")),
                     MariaDbPosition.parse(AdminSession.text(own, "originated"))
                             .last()
                             .map(gtid -> gtid),
-                    slave.filter(this::follows).isPresent(),
+                    slave.filter(status -> held || follows(status)).isPresent(),
                     slave.flatMap(SqlEngine::followError),
                     !AdminSession.text(own, "readonly").equals("0"));
         }
@@ -106,12 +108,7 @@ final class MariaDbEngine extends SqlEngine {
         }
     }
 
-    @Override
-    public void applyInParallel(boolean parallel) {
-        try (AdminSession session = leadersSession()) {
-            restartApplying(session, parallel);
-        }
-    }
+    
 
     /**
      * Whoever calls has compared the engine with the log; this is the second alarm. The engine's own (1947) looks only

@@ -55,7 +55,7 @@ final class MariaDbRelayDialect implements RelayDialect {
      * that wait for it miss rows, and a copy, or an engine that is killed at that moment, would go on behind them.
      */
     @Override
-    public boolean waitsForEarlier(ByteBuf head) {
+    public boolean isDefinition(ByteBuf head) {
         int body = head.readerIndex() + EventHeader.BYTES;
         return head.readableBytes() > EventHeader.BYTES + FLAGS_OFFSET
                 && EventHeader.peek(head).type() == MariaDbEvents.GTID

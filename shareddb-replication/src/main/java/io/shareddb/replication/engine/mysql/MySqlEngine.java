@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine.mysql;
 
+import io.shareddb.replication.engine.sql.ApplierLock;
 import io.shareddb.replication.engine.DivergedException;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
@@ -123,17 +124,7 @@ final class MySqlEngine extends SqlEngine {
         }
     }
 
-    @Override
-    public void applyInParallel(boolean parallel) {
-        try (AdminSession session = leadersSession()) {
-            ApplierLock.take(session, Duration.ZERO);
-            try {
-                restartApplying(session, parallel);
-            } finally {
-                ApplierLock.release(session);
-            }
-        }
-    }
+    
 
     /** Whoever calls has compared the engine with the log; this is the second alarm. MySQL itself has none. */
     private static void checkHoldsNoMore(AdminSession session, MySqlPosition from) {

@@ -1,5 +1,7 @@
 package io.shareddb.replication.engine.mysql;
 
+import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.binlog.EventHeader;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.auth.CachingSha2Password;
 import io.shareddb.protocol.binlog.MySqlGtidSet;
@@ -13,6 +15,11 @@ import java.util.TreeMap;
 final class MySqlRelayDialect implements RelayDialect {
     /** Not an engine's; GTIDs do not depend on it. */
     static final long SERVER_ID = 0x5ba4eddbL;
+
+    private static final int QUERY_HEADER_BYTES = 13;
+    private static final int DATABASE_LENGTH_OFFSET = 8;
+    private static final int STATUS_LENGTH_OFFSET = 11;
+    private static final int CHECKSUM_BYTES = 4;
 
     @Override
     public String greetingVersion() {
@@ -32,10 +39,18 @@ final class MySqlRelayDialect implements RelayDialect {
     @Override
     public void writeOpening(EnginePosition from, ByteBuf out) {}
 
-    /** {@code replica_preserve_commit_order} holds for definitions, too. */
+    /** The GTID event is followed by a query event, whose text is {@code BEGIN} for a transaction of rows. */
     @Override
-    public boolean waitsForEarlier(ByteBuf head) {
-        return false;
+    public boolean isDefinition(ByteBuf head) {
+        long second = head.readerIndex() + EventHeader.length(head);
+        if (second + EventHeader.BYTES + QUERY_HEADER_BYTES > head.writerIndex()) {
+            return false;
+        }
+        ByteBuf query = head.duplicate().readerIndex((int) second);
+        int body = query.readerIndex() + EventHeader.BYTES;
+        long besidesText = EventHeader.BYTES + QUERY_HEADER_BYTES + query.getUnsignedShortLE(body + STATUS_LENGTH_OFFSET)
+                + query.getUnsignedByte(body + DATABASE_LENGTH_OFFSET) + 1L + CHECKSUM_BYTES;
+        return EventHeader.type(query) == EventType.QUERY && EventHeader.length(query) - besidesText > "BEGIN".length();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine.mysql;
 
+import io.shareddb.replication.engine.sql.ApplierLock;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.bulk.BulkConnection;

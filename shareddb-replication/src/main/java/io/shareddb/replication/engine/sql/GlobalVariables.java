@@ -1,5 +1,8 @@
 package io.shareddb.replication.engine.sql;
 
+import io.shareddb.replication.engine.parser.DefinitionSetting;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import io.shareddb.replication.engine.parser.RefusalTable;
 import io.shareddb.replication.engine.EngineException;
 import java.sql.SQLException;
@@ -35,6 +38,14 @@ public final class GlobalVariables {
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
     private static final int NO_SUCH_TABLE = 1146;
     private static final int WRONG_TYPE = 1232;
+
+    /** A condition on the table: what may decide whether a definition succeeds, or what it makes. */
+    private static final String OF_DEFINITIONS = "name IN ('automatic_sp_privileges','innodb_default_row_format',"
+            + "'innodb_file_per_table','innodb_ft_server_stopword_table','log_bin_trust_function_creators',"
+            + Stream.of(DefinitionSetting.values()).map(setting -> "'" + setting.variable() + "'").collect(Collectors.joining(","))
+            + ")";
+
+    private static final String ADOPTION_LOCK = "'shareddb.variables'";
 
     private final RefusalTable refused;
     private final boolean persists;
@@ -81,19 +92,35 @@ public final class GlobalVariables {
 
     /** Takes what was set anywhere since the last call; one short query if that is nothing. */
     synchronized void adopt(AdminSession session) {
-        List<Map<String, @Nullable String>> changes = session.rows(
-                "SELECT name, value, changed FROM " + TABLE + " WHERE changed > " + adopted + " ORDER BY changed");
-        if (changes.isEmpty()) {
-            return;
+        adopted = adopt(session, "TRUE", adopted);
+    }
+
+    /** Takes the changes after number {@code after} that definitions depend on; returns the number of the newest. */
+    long adoptForDefinitions(AdminSession session, long after) {
+        return hasTable(session) ? adopt(session, OF_DEFINITIONS, after) : after;
+    }
+
+    private long adopt(AdminSession session, String condition, long after) {
+        String changes = "SELECT name, value, changed FROM " + TABLE + " WHERE changed > " + after + " AND " + condition
+                + " ORDER BY changed LIMIT " + Integer.MAX_VALUE;
+        if (session.rows(changes).isEmpty()) {
+            return after;
         }
-        Map<String, String> now = values(session);
-        for (Map<String, @Nullable String> change : changes) {
-            String name = AdminSession.text(change, "name");
-            @Nullable String value = change.get("value");
-            if (isShared(name) && (value == null ? now.containsKey(name) : !value.equals(now.get(name)))) {
-                set(session, name, value);
+        session.execute("DO GET_LOCK(" + ADOPTION_LOCK + ", 1)"); // an older value must not overtake a newer one
+        try {
+            long newest = after;
+            Map<String, String> now = values(session);
+            for (Map<String, @Nullable String> change : session.rows(changes)) {
+                String name = AdminSession.text(change, "name");
+                @Nullable String value = change.get("value");
+                if (isShared(name) && (value == null ? now.containsKey(name) : !value.equals(now.get(name)))) {
+                    set(session, name, value);
+                }
+                newest = Long.parseLong(AdminSession.text(change, "changed"));
             }
-            adopted = Long.parseLong(AdminSession.text(change, "changed"));
+            return newest;
+        } finally {
+            session.execute("DO RELEASE_LOCK(" + ADOPTION_LOCK + ")");
         }
     }
 

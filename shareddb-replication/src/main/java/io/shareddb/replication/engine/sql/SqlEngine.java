@@ -137,11 +137,34 @@ public abstract class SqlEngine implements Engine {
         session.execute("SET GLOBAL " + terms.appliers() + "=" + (parallel ? APPLIERS : terms.oneApplier()));
     }
 
-    /** Goes on with another number of them; what comes is received meanwhile. */
-    protected final void restartApplying(AdminSession session, boolean parallel) {
-        session.execute("STOP " + terms.replica() + " SQL_THREAD");
-        appliers(session, parallel);
-        session.execute("START " + terms.replica() + " SQL_THREAD");
+    @Override
+    public final void applyInParallel(boolean parallel) {
+        try (AdminSession session = leadersSession()) {
+            restartAppliers(session, () -> appliers(session, parallel));
+        }
+    }
+
+    @Override
+    public final long prepareForDefinition(long known) {
+        try (AdminSession session = leadersSession()) {
+            long newest = variables.adoptForDefinitions(session, known);
+            if (newest != known && replication(session).filter(this::follows).isPresent()) {
+                restartAppliers(session, () -> {});
+            }
+            return newest;
+        }
+    }
+
+    /** What comes is received meanwhile. */
+    private void restartAppliers(AdminSession session, Runnable whileStopped) {
+        ApplierLock.take(session, Duration.ZERO);
+        try {
+            session.execute("STOP " + terms.replica() + " SQL_THREAD");
+            whileStopped.run();
+            session.execute("START " + terms.replica() + " SQL_THREAD");
+        } finally {
+            ApplierLock.release(session);
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine.mysql;
 
+import io.shareddb.replication.engine.sql.ApplierLock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
