@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -34,12 +35,21 @@ public interface DefinitionDialect {
      * What is executed instead.
      *
      * @param sql in place of the statement
-     * @param takesLocks ends the session's {@code LOCK TABLES}
+     * @param cleanup statements to execute if it is interrupted
      * @param refusal why nothing is executed, if that is so
      */
-    record Rewriting(String sql, boolean takesLocks, Optional<StatementPolicy.Refusal> refusal) {
+    record Rewriting(String sql, List<String> cleanup, Optional<StatementPolicy.Refusal> refusal) {
+        public Rewriting {
+            cleanup = List.copyOf(cleanup);
+        }
+
+        /** It ends the session's {@code LOCK TABLES}. */
+        public boolean takesLocks() {
+            return !cleanup.isEmpty();
+        }
+
         public static Rewriting to(String sql) {
-            return new Rewriting(sql, false, Optional.empty());
+            return new Rewriting(sql, List.of(), Optional.empty());
         }
     }
 }

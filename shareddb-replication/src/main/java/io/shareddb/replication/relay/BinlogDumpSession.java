@@ -72,7 +72,7 @@ final class BinlogDumpSession implements Runnable {
         this.channel = channel;
         this.from = from;
         this.sent = from;
-        
+
         this.silence = heartbeat.isZero() ? Duration.ofSeconds(30) : heartbeat.dividedBy(2);
     }
 

@@ -33,9 +33,9 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
         EngineFamily family = scratch.family();
         Engine engine = family.administer(scratch.access());
         UpTo applier = new UpTo(engine, toSeq);
-EventLoopGroup loop = EventLoops.start(1, "replay");
-        try (BinlogServer relay = new BinlogServer(
-                RelayConfig.onLoopback(), family, archive, applier, loop, new SecureRandom())) {
+        EventLoopGroup loop = EventLoops.start(1, "replay");
+        try (BinlogServer relay =
+                new BinlogServer(RelayConfig.onLoopback(), family, archive, applier, loop, new SecureRandom())) {
             engine.assumePosition(family.position(from));
             engine.follow(relay.address(), family.position(from));
             scratch.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.DefinitionDialect.Rewriting;
+import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineVersion;
 import io.shareddb.replication.engine.TestEngine;
 import io.shareddb.replication.engine.TestEngines;
@@ -136,16 +137,19 @@ class DefinitionIT {
     void appliersHaveTheGlobalVariablesOfEachDefinition(TestEngines.Choice choice) throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
             TestEngine leader = fixture.leader();
+            Engine administration = leader.administration();
+            administration.prepareToLead(1); // from now on it notices changes
             run(leader, "CREATE DATABASE d", "CREATE TABLE d.t (n INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)");
             for (int digits : List.of(9, 2, 4)) {
                 run(leader, "SET GLOBAL div_precision_increment = " + digits);
-                leader.administration().recordVariables();
+                administration.recordVariables();
                 run(leader, "ALTER TABLE d.t ADD c" + digits + " VARCHAR(20) DEFAULT (CONCAT(n / 3))");
             }
             TestEngine follower = fixture.follower();
             fixture.awaitApplied(follower);
 
-            assertThat(follower.query("SELECT * FROM d.t")).containsExactly(List.of("1", "0.333333333", "0.33", "0.3333"));
+            assertThat(follower.query("SELECT * FROM d.t"))
+                    .containsExactly(List.of("1", "0.333333333", "0.33", "0.3333"));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.shareddb.replication.relay;
 
-import io.shareddb.replication.gtid.EnginePosition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -14,6 +13,7 @@ import io.shareddb.replication.engine.EngineState;
 import io.shareddb.replication.engine.TestEngine;
 import io.shareddb.replication.engine.TestEngines;
 import io.shareddb.replication.engine.managed.ManagedEngine;
+import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.log.InMemoryReplicatedLog;
 import io.shareddb.replication.log.NodeId;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.shareddb.server.programs;
 
-import io.shareddb.replication.engine.sql.Content;
 import io.shareddb.replication.engine.parser.NameKey;
 import io.shareddb.replication.engine.parser.UsedNames;
+import io.shareddb.replication.engine.sql.Content;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,6 +1,5 @@
 package io.shareddb.replication.engine.mariadb;
 
-import io.shareddb.replication.engine.sql.ApplierLock;
 import io.shareddb.replication.engine.DivergedException;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
@@ -8,6 +7,7 @@ import io.shareddb.replication.engine.EngineState;
 import io.shareddb.replication.engine.RelayAddress;
 import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.replication.engine.sql.AdminSession;
+import io.shareddb.replication.engine.sql.ApplierLock;
 import io.shareddb.replication.engine.sql.GlobalVariables;
 import io.shareddb.replication.engine.sql.LoadMarker;
 import io.shareddb.replication.engine.sql.Quoting;
@@ -57,7 +57,7 @@ final class MariaDbEngine extends SqlEngine {
                             "SELECT @@GLOBAL.gtid_slave_pos AS applied, @@GLOBAL.gtid_binlog_pos AS originated,"
                                     + " @@GLOBAL.read_only AS readonly")
                     .orElseThrow();
-boolean held = ApplierLock.isTaken(session); // asked first: it is given back when the applier runs again
+            boolean held = ApplierLock.isTaken(session); // asked first: it is given back when the applier runs again
             Optional<Map<String, @Nullable String>> slave = replication(session);
             return new EngineState(
                     MariaDbPosition.parse(AdminSession.text(own, "applied")),
@@ -107,8 +107,6 @@ boolean held = ApplierLock.isTaken(session); // asked first: it is given back wh
             session.execute("START SLAVE");
         }
     }
-
-    
 
     /**
      * Whoever calls has compared the engine with the log; this is the second alarm. The engine's own (1947) looks only

@@ -3,112 +3,138 @@ package io.shareddb.replication.engine.mysql;
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.StatementPolicy.Refusal;
 import io.shareddb.replication.engine.parser.AlterTable;
+import io.shareddb.replication.engine.parser.DefinitionSetting;
 import io.shareddb.replication.engine.parser.DefinitionText;
 import io.shareddb.replication.engine.parser.DefinitionText.Definition;
+import io.shareddb.replication.engine.parser.DefinitionText.Placement;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * MySQL itself refuses nearly all defaults that its replicas would compute differently (error 1674). What it lets
- * through and does not carry in its binlog is refused here.
+ * through and does not carry in its binlog is refused here. In a routine or event, the engine does that at run time.
  */
 final class MySqlDefinitionDialect implements DefinitionDialect {
-    private static final List<Setting> NOT_CARRIED = List.of(
-            new Setting("default_week_format", "0", "ALTER|CREATE", "\\bWEEK\\s*(?:\\((?![^(),]*,)|FROM\\b)"),
-            new Setting("div_precision_increment", "4", "ALTER", "(?<![*])/(?![*])"),
-            new Setting("insert_id", "0", "ALTER", "\\b(?:AUTO_INCREMENT|SERIAL)\\b"),
-            new Setting("block_encryption_mode", "'aes-128-ecb'", "ALTER", "\\bAES_(?:EN|DE)CRYPT\\b"),
-            new Setting(
-                    "innodb_ft_enable_stopword",
-                    "@@GLOBAL.innodb_ft_enable_stopword",
-                    "ALTER|CREATE",
-                    "\\bFULLTEXT\\b"),
-            new Setting(
-                    "innodb_ft_user_stopword_table",
-                    "@@GLOBAL.innodb_ft_user_stopword_table",
-                    "ALTER|CREATE",
-                    "\\bFULLTEXT\\b"));
+    /** These become part of a definition or an index. */
+    private static final Set<DefinitionSetting> OF_DEFINITIONS = EnumSet.of(
+            DefinitionSetting.DEFAULT_WEEK_FORMAT,
+            DefinitionSetting.INNODB_FT_ENABLE_STOPWORD,
+            DefinitionSetting.INNODB_FT_USER_STOPWORD_TABLE);
 
-    private static final String ORDER = "order";
+    /** These matter where values are computed for existing rows. */
+    private static final Set<DefinitionSetting> OF_VALUES =
+            EnumSet.of(DefinitionSetting.DIV_PRECISION_INCREMENT, DefinitionSetting.BLOCK_ENCRYPTION_MODE);
+
     private static final Refusal UNORDERED = new Refusal(
-            "ALTER TABLE … ADD … AUTO_INCREMENT on a table without a key",
-            "each engine would number the rows in an order of its own; create a new table with the key, fill it by INSERT … SELECT,"
-                    + " then rename it");
+            "numbering rows that have no key",
+            "create a new table with the key, fill it by INSERT ... SELECT, rename it");
 
-    /**
-     * A session variable that shapes definitions or computed values, and that a query event does not carry.
-     *
-     * @param usual an expression for the value that appliers have
-     * @param verbs a regular expression for the statements that it matters in
-     * @param use one for what depends on it there
-     */
-    private record Setting(String name, String usual, String verbs, String use) {
-        String nameIfChanged() {
-            return "IF(@@" + name + "<=>" + usual + ",NULL,'" + name + "')";
-        }
-
-        boolean shapes(String sql) {
-            Matcher start = Pattern.compile("(?i)(?:^|;|[*]/|/[*]!\\d*+|\\n)\\s*+(?:" + verbs + ")\\s")
-                    .matcher(sql);
-            return start.find() && Pattern.compile("(?i)" + use).matcher(sql).find(start.end());
-        }
-
-        Refusal refusal() {
-            return new Refusal(
-                    "this definition under " + name,
-                    "the setting does not reach the other nodes; send SET " + name + " = " + usual + " before it");
-        }
-    }
+    /** @param condition in SQL; engines would differ if it holds */
+    private record Hazard(String condition, Refusal refusal) {}
 
     @Override
     public boolean concerns(CharSequence sql) {
         return DefinitionText.mayDefine(sql);
     }
 
-    /** Names what would make the engines differ: settings that are not at their defaults, and rows without an order. */
+    /** Yields the number of the first hazard that is real. */
     @Override
     public String question(String sql, boolean backslashEscapes) {
-        List<Definition> definitions = DefinitionText.of(sql, backslashEscapes, false);
-        String unordered = definitions.size() == 1
-                ? definitions
-                        .get(0)
-                        .alter()
-                        .filter(AlterTable::addsNumbers)
-                        .map(MySqlDefinitionDialect::hasUnorderedRows)
-                        .orElse("0")
-                : "0";
-        return "SELECT CONCAT_WS(',',"
-                + NOT_CARRIED.stream().map(Setting::nameIfChanged).collect(Collectors.joining(",")) + ",IF(" + unordered
-                + ",'" + ORDER + "',NULL))";
-    }
-
-    private static String hasUnorderedRows(AlterTable alter) {
-        String place = "table_schema=" + (alter.database().isEmpty() ? "DATABASE()" : literal(alter.database()))
-                + " AND table_name=" + literal(alter.name());
-        return "NOT EXISTS (SELECT 1 FROM information_schema.statistics WHERE " + place
-                + " AND non_unique=0 GROUP BY index_name"
-                + " HAVING SUM(nullable='YES' OR sub_part IS NOT NULL OR column_name IS NULL)=0)"
-                + " AND (SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " LIMIT 2) some)=2";
-    }
-
-    private static String literal(String text) {
-        return "_utf8mb4 X'" + HexFormat.of().formatHex(text.getBytes(StandardCharsets.ISO_8859_1)) + "'";
+        List<Hazard> hazards = hazardsOutsideRoutines(sql, backslashEscapes);
+        return IntStream.range(0, hazards.size())
+                .mapToObj(i -> "IF(" + hazards.get(i).condition() + "," + i + ",NULL),")
+                .collect(Collectors.joining("", "SELECT CAST(COALESCE(", "NULL) AS BINARY) LIMIT 1"));
     }
 
     @Override
     public Rewriting rewrite(String sql, boolean backslashEscapes, String answer, Predicate<String> isTemporary) {
-        Optional<Refusal> refusal = answer.contains(ORDER)
-                ? Optional.of(UNORDERED)
-                : NOT_CARRIED.stream()
-                        .filter(setting -> answer.contains(setting.name()) && setting.shapes(sql))
-                        .findFirst()
-                        .map(Setting::refusal);
-        return new Rewriting(sql, false, refusal);
+        if (!answer.isEmpty()) {
+            Hazard real = hazardsOutsideRoutines(sql, backslashEscapes).get(Integer.parseInt(answer));
+            return new Rewriting(sql, List.of(), Optional.of(real.refusal()));
+        }
+        StringBuilder out = new StringBuilder(sql.length());
+        int copied = 0;
+        for (Definition definition : DefinitionText.of(sql, backslashEscapes)) {
+            String text = sql.substring(definition.begin(), definition.end());
+            for (Hazard hazard :
+                    definition.placement() == Placement.NESTED ? hazards(definition, "") : List.<Hazard>of()) {
+                text = DefinitionText.onlyIf("NOT (" + hazard.condition() + ")", text, signal(hazard.refusal()));
+            }
+            out.append(sql, copied, definition.begin()).append(text);
+            copied = definition.end();
+        }
+        return Rewriting.to(out.append(sql, copied, sql.length()).toString());
+    }
+
+    private static String signal(Refusal refusal) {
+        return String.format(
+                Locale.ROOT,
+                "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1290, MESSAGE_TEXT='%.128s'",
+                "Shared DB refuses " + refusal.statement() + ": " + refusal.reason());
+    }
+
+    private static List<Hazard> hazardsOutsideRoutines(String sql, boolean backslashEscapes) {
+        String text = DefinitionText.prepared(sql, backslashEscapes)
+                .map(first -> first.text() + ";" + sql)
+                .orElse(sql);
+        return DefinitionText.of(text, backslashEscapes).stream()
+                .filter(definition -> definition.placement() != Placement.NESTED)
+                .flatMap(definition -> hazards(definition, CharBuffer.wrap(text, 0, definition.begin())).stream())
+                .toList();
+    }
+
+    /** @param before what is executed between the look at the conditions and the definition */
+    private static List<Hazard> hazards(Definition definition, CharSequence before) {
+        List<Hazard> hazards = new ArrayList<>();
+        for (DefinitionSetting setting : DefinitionSetting.values()) {
+            boolean matters = OF_DEFINITIONS.contains(setting)
+                    || (OF_VALUES.contains(setting) && definition.alter().isPresent());
+            boolean asRows = definition.copiesQuery() && setting == DefinitionSetting.DEFAULT_WEEK_FORMAT;
+            if (matters && !asRows && setting.shapes(definition.code())) {
+                hazards.add(new Hazard(
+                        contains(before, setting.variable()) ? "TRUE" : "NOT (" + setting.isGlobal() + ")",
+                        new Refusal(
+                                "this definition under SESSION " + setting.variable(),
+                                "use SET GLOBAL, which reaches all nodes")));
+            }
+        }
+        definition.alter().filter(AlterTable::addsNumbers).ifPresent(alter -> {
+            hazards.add(new Hazard(
+                    "@@insert_id<>0",
+                    new Refusal("this definition under insert_id", "send SET insert_id = 0 before it")));
+            if (!contains(before, "(^|;)\\s*USE\\b|\\b(CREATE|RENAME)\\b[^;(]*" + Pattern.quote(alter.name()))) {
+                hazards.add(new Hazard(hasUnorderedRows(alter), UNORDERED)); // else the table cannot be looked at yet
+            }
+        });
+        return hazards;
+    }
+
+    private static boolean contains(CharSequence text, String expression) {
+        return Pattern.compile(expression, Pattern.CASE_INSENSITIVE)
+                .matcher(text)
+                .find();
+    }
+
+    private static String hasUnorderedRows(AlterTable alter) {
+        return "NOT EXISTS (SELECT 1 FROM information_schema.statistics s WHERE s.table_schema="
+                + (alter.database().isEmpty() ? "DATABASE()" : literal(alter.database()))
+                + " AND s.table_name=" + literal(alter.name()) + " AND s.non_unique=0 GROUP BY s.index_name"
+                + " HAVING SUM(s.nullable='YES' OR s.sub_part IS NOT NULL OR s.column_name IS NULL)=0)"
+                + " AND (SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " LIMIT 2) few)=2";
+    }
+
+    private static String literal(String text) {
+        return "_utf8mb4 X'" + HexFormat.of().formatHex(text.getBytes(StandardCharsets.ISO_8859_1)) + "'";
     }
 }

@@ -1,6 +1,5 @@
 package io.shareddb.replication.engine.mysql;
 
-import io.shareddb.replication.engine.sql.ApplierLock;
 import io.shareddb.replication.engine.DivergedException;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
@@ -8,6 +7,7 @@ import io.shareddb.replication.engine.EngineState;
 import io.shareddb.replication.engine.RelayAddress;
 import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.replication.engine.sql.AdminSession;
+import io.shareddb.replication.engine.sql.ApplierLock;
 import io.shareddb.replication.engine.sql.GlobalVariables;
 import io.shareddb.replication.engine.sql.LoadMarker;
 import io.shareddb.replication.engine.sql.Quoting;
@@ -123,8 +123,6 @@ final class MySqlEngine extends SqlEngine {
             session.execute("SET GLOBAL gtid_purged=" + Quoting.string(position.text()));
         }
     }
-
-    
 
     /** Whoever calls has compared the engine with the log; this is the second alarm. MySQL itself has none. */
     private static void checkHoldsNoMore(AdminSession session, MySqlPosition from) {

@@ -12,8 +12,8 @@ import io.shareddb.replication.engine.FileStage;
 import io.shareddb.replication.engine.RelayDialect;
 import io.shareddb.replication.engine.SessionDialect;
 import io.shareddb.replication.engine.StatementPolicy;
-import io.shareddb.replication.engine.sql.ActivityReader;
 import io.shareddb.replication.engine.parser.RuleBasedStatementPolicy;
+import io.shareddb.replication.engine.sql.ActivityReader;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.gtid.Gtid;
 

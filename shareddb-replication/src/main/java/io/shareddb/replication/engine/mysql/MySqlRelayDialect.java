@@ -1,9 +1,9 @@
 package io.shareddb.replication.engine.mysql;
 
-import io.shareddb.protocol.binlog.EventType;
-import io.shareddb.protocol.binlog.EventHeader;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.auth.CachingSha2Password;
+import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.MySqlGtidSet;
 import io.shareddb.replication.engine.RelayDialect;
 import io.shareddb.replication.engine.ReplicaSession;
@@ -48,8 +48,12 @@ final class MySqlRelayDialect implements RelayDialect {
         }
         ByteBuf query = head.duplicate().readerIndex((int) second);
         int body = query.readerIndex() + EventHeader.BYTES;
-        long besidesText = EventHeader.BYTES + QUERY_HEADER_BYTES + query.getUnsignedShortLE(body + STATUS_LENGTH_OFFSET)
-                + query.getUnsignedByte(body + DATABASE_LENGTH_OFFSET) + 1L + CHECKSUM_BYTES;
+        long besidesText = EventHeader.BYTES
+                + QUERY_HEADER_BYTES
+                + query.getUnsignedShortLE(body + STATUS_LENGTH_OFFSET)
+                + query.getUnsignedByte(body + DATABASE_LENGTH_OFFSET)
+                + 1L
+                + CHECKSUM_BYTES;
         return EventHeader.type(query) == EventType.QUERY && EventHeader.length(query) - besidesText > "BEGIN".length();
     }
 

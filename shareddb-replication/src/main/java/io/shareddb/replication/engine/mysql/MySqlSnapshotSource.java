@@ -1,10 +1,10 @@
 package io.shareddb.replication.engine.mysql;
 
-import io.shareddb.replication.engine.sql.ApplierLock;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.replication.engine.sql.AdminSession;
+import io.shareddb.replication.engine.sql.ApplierLock;
 import io.shareddb.replication.engine.sql.Columns;
 import io.shareddb.replication.engine.sql.Content;
 import io.shareddb.replication.engine.sql.CopyTarget;

@@ -1,9 +1,10 @@
 package io.shareddb.replication.engine.parser;
 
-import org.jspecify.annotations.Nullable;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A session variable that shapes definitions, or the values that they compute, and that a query event does not carry.
  * Appliers have its global value. Not every engine knows each of them.

@@ -2,17 +2,39 @@ package io.shareddb.replication.engine.parser;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Finds the statements in a text that define tables, databases or accounts. Stateless. */
 public final class DefinitionText {
     private static final HintScanner HINTS =
             new HintScanner(List.of("create", "alter", "rename", "prepare", "immediate"));
-    private static final Set<String> BODIES = Set.of("PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "PACKAGE", "VIEW");
+    private static final Pattern VERBS = Pattern.compile("(?i)(?<![a-z_])(?:create|alter|rename|prepare|immediate)\\b");
+    private static final Set<String> PROGRAMS = Set.of("PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "PACKAGE");
+    private static final Set<String> OBJECTS =
+            Set.of("TABLE", "TABLES", "INDEX", "DATABASE", "SCHEMA", "USER", "ROLE", "SEQUENCE", "VIEW");
+    private static final Set<String> COMPOUND = Set.of("IF", "CASE", "WHILE", "LOOP", "REPEAT", "FOR", "DECLARE");
+
+    private static final Pattern COPIES_QUERY = Pattern.compile("(?i)^CREATE (OR REPLACE )?TABLE .* SELECT ");
+
+    /** Tells a definition that {@link #onlyIf} has wrapped. */
+    private static final String CHECKED = "SHAREDDB_CHECKED";
 
     private DefinitionText() {}
+
+    /** Where a definition stands, which decides what can be known before it runs. */
+    public enum Placement {
+        /** The session and the tables are as they are now. */
+        FIRST,
+        /** Statements before it in the same text may change them. */
+        LATER,
+        /** In a routine, an event or a compound statement. */
+        NESTED
+    }
 
     /**
      * One statement. Places are those of characters in the text.
@@ -21,11 +43,24 @@ public final class DefinitionText {
      * @param renames of {@code RENAME TABLE}
      * @param settings of {@code SET STATEMENT}; empty if it has none
      * @param head where the definition itself begins, behind the settings
+     * @param code from there on, without strings and comments
      */
     public record Definition(
-            int begin, int end, Optional<AlterTable> alter, List<Rename> renames, String settings, int head) {
+            int begin,
+            int end,
+            Optional<AlterTable> alter,
+            List<Rename> renames,
+            String settings,
+            int head,
+            Placement placement,
+            String code) {
         public Definition {
             renames = List.copyOf(renames);
+        }
+
+        /** {@code CREATE TABLE … SELECT}, which the binlog has as a finished definition and its rows. */
+        public boolean copiesQuery() {
+            return COPIES_QUERY.matcher(code).find();
         }
     }
 
@@ -34,58 +69,136 @@ public final class DefinitionText {
      *
      * @param from as it stands in the text
      * @param to as it stands in the text
-     * @param key {@code from} unquoted and in upper case
+     * @param database of {@code from}, unquoted; empty for the session's
+     * @param name of {@code from}, unquoted
+     * @param temporary the session has a temporary table of that name, or the same text has made one
      */
-    public record Rename(String from, String to, String key) {}
+    public record Rename(String from, String to, String database, String name, boolean temporary) {}
 
     /** Cheap; false for what surely defines nothing. */
     public static boolean mayDefine(CharSequence sql) {
-        return HINTS.occursIn(sql);
+        return HINTS.occursIn(sql) && VERBS.matcher(sql).find();
+    }
+
+    /** As {@link #of(String, boolean, boolean, Predicate)} for a session that has changed nothing. */
+    public static List<Definition> of(String sql, boolean backslashEscapes) {
+        return of(sql, backslashEscapes, false, name -> false);
     }
 
     /**
-     * In order. What follows the definition of a routine is part of its body.
+     * In order, also those in the bodies of routines. Leaves out what creates or alters temporary tables.
      *
      * @param settings whether settings of the session that shape values differ from those of other engines
+     * @param isTemporary whether the session has such a table; gets {@code NAME} or {@code DATABASE.NAME}, unquoted
      */
-    public static List<Definition> of(String sql, boolean backslashEscapes, boolean settings) {
+    public static List<Definition> of(
+            String sql, boolean backslashEscapes, boolean settings, Predicate<String> isTemporary) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
+        TemporaryTables temporary = new TemporaryTables(tokens, isTemporary);
         List<Definition> found = new ArrayList<>();
-        int at = 0;
-        while (at < tokens.size()) {
-            int end = tokens.endOfStatement(at);
-            int first = at;
-            if (tokens.is(at, "SET") && tokens.is(at + 1, "STATEMENT")) {
-                while (first < end && !tokens.is(first, "FOR")) {
-                    first++;
-                }
-                first++;
+        int bodyEnd = 0;
+        for (int at = 0; at < tokens.size(); at = tokens.endOfStatement(at) + 1) {
+            if (at >= bodyEnd && beginsBody(tokens, at)) {
+                bodyEnd = endOfBody(tokens, at);
+                temporary.enterBody();
+            } else if (at == bodyEnd + 1) {
+                temporary.leaveBody();
             }
-            if (definesBody(tokens, first, end) || (tokens.is(first, "BEGIN") && tokens.is(first + 1, "NOT"))) {
-                return found;
+            temporary.noteDrop(at);
+            int head = head(tokens, at);
+            if (head >= 0 && !temporary.noteDefinition(head)) {
+                Placement placement = at < bodyEnd ? Placement.NESTED : at == 0 ? Placement.FIRST : Placement.LATER;
+                found.add(definition(tokens, at, head, placement, settings, temporary));
             }
-            if (tokens.is(first, "CREATE") || tokens.is(first, "ALTER") || tokens.is(first, "RENAME")) {
-                int begin = tokens.get(at).begin();
-                found.add(new Definition(
-                        begin,
-                        tokens.get(end - 1).end(),
-                        tokens.is(first, "ALTER")
-                                ? AlterTable.parse(tokens, first, settings || first > at)
-                                : Optional.empty(),
-                        tokens.is(first, "RENAME") ? renames(tokens, first, end) : List.of(),
-                        first == at ? "" : tokens.text(at + 2, first - 1),
-                        tokens.get(first).begin()));
-            }
-            at = end + 1;
         }
         return found;
     }
 
+    private static Definition definition(
+            StatementTokens tokens,
+            int at,
+            int head,
+            Placement placement,
+            boolean settings,
+            TemporaryTables temporary) {
+        int first = IntStream.range(at, head)
+                .filter(i -> tokens.is(i, "SET") && tokens.is(i + 1, "STATEMENT"))
+                .findFirst()
+                .orElse(head);
+        int end = tokens.endOfStatement(head);
+        boolean mayDiffer = settings || first < head || placement != Placement.FIRST;
+        return new Definition(
+                tokens.get(first).begin(),
+                tokens.end(first, end),
+                tokens.is(head, "ALTER") ? AlterTable.parse(tokens, head, mayDiffer) : Optional.empty(),
+                tokens.is(head, "RENAME") ? temporary.renames(head) : List.of(),
+                first == head ? "" : tokens.text(first + 2, head - 1),
+                tokens.get(head).begin(),
+                placement,
+                tokens.code(head, end));
+    }
+
+    /** The first word of the definition between {@code from} and the next semicolon; -1 if there is none. */
+    private static int head(StatementTokens tokens, int from) {
+        for (int at = from; !tokens.isEnd(at); at++) {
+            if (tokens.is(at, "SHOW") || tokens.is(at, "GRANT") || tokens.is(at, "REVOKE") || tokens.is(at, CHECKED)) {
+                break;
+            }
+            if (OBJECTS.contains(objectKind(tokens, at))) {
+                return at;
+            }
+        }
+        return -1;
+    }
+
+    /** What the statement at {@code verb} creates, alters or renames; empty if none such begins there. */
+    private static String objectKind(StatementTokens tokens, int verb) {
+        boolean defines = tokens.is(verb, "CREATE")
+                || tokens.is(verb, "ALTER")
+                || (tokens.is(verb, "RENAME") && !tokens.is(verb + 1, "TO"));
+        for (int at = verb + 1; defines && !tokens.isSymbol(verb - 1, '.') && !tokens.isEnd(at); at++) {
+            String word = tokens.get(at).upper();
+            if (tokens.is(at, word)
+                    && !tokens.isSymbol(at - 1, '=')
+                    && (OBJECTS.contains(word) || PROGRAMS.contains(word))) {
+                return word;
+            }
+        }
+        return "";
+    }
+
+    private static boolean beginsBody(StatementTokens tokens, int at) {
+        return PROGRAMS.contains(objectKind(tokens, at))
+                || COMPOUND.contains(tokens.get(at).upper())
+                || (tokens.is(at, "BEGIN") && !tokens.isEnd(at + 1) && !tokens.is(at + 1, "WORK"));
+    }
+
+    /** A body reaches to the last {@code END} before the next routine. One without any is a single statement. */
+    private static int endOfBody(StatementTokens tokens, int from) {
+        int end = tokens.endOfStatement(from);
+        for (int at = end + 1; at < tokens.size(); at = tokens.endOfStatement(at) + 1) {
+            String kind = objectKind(tokens, at);
+            if (tokens.is(at, "CREATE") && PROGRAMS.contains(kind)) {
+                break;
+            }
+            if (tokens.is(at, "END") || tokens.is(at, "UNTIL")) {
+                end = tokens.endOfStatement(at);
+            }
+        }
+        return end;
+    }
+
+    /** A compound statement that executes {@code definition} if {@code condition} holds. {@link #of} passes it over. */
+    public static String onlyIf(String condition, String definition, String otherwise) {
+        return "IF (SELECT " + condition + " AS " + CHECKED.toLowerCase(Locale.ROOT) + ") THEN " + definition
+                + "; ELSE " + otherwise + "; END IF";
+    }
+
     /**
-     * {@code sql} with {@code utf8mb4} wherever a character set or collation is called {@code utf8}, which stands for
+     * {@code sql} with {@code charset} wherever a character set or collation is called {@code utf8}, which stands for
      * either.
      */
-    public static String withUtf8Mb4(String sql, boolean backslashEscapes) {
+    public static String withUtf8As(String charset, String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
         StringBuilder out = new StringBuilder(sql.length() + 16);
         int from = 0;
@@ -99,7 +212,7 @@ public final class DefinitionText {
                             && (tokens.is(before - 1, "CHARACTER") || tokens.is(before - 1, "CHAR")));
             if (named && (name.equals("UTF8") || name.startsWith("UTF8_"))) {
                 int at = tokens.get(i).begin() + (tokens.get(i).kind() == SqlTokens.Kind.WORD ? 0 : 1);
-                out.append(sql, from, at).append("utf8mb4");
+                out.append(sql, from, at).append(charset);
                 from = at + "utf8".length();
             }
         }
@@ -139,79 +252,10 @@ public final class DefinitionText {
         };
     }
 
-    /**
-     * Whether an {@code ALTER TABLE} that leaves something open stands where it cannot be replaced: in the body of a
-     * routine or event, or in a compound statement.
-     */
-    public static boolean hidesOpenAlter(String sql, boolean backslashEscapes) {
-        return openAlters(sql, backslashEscapes).anyMatch(place -> of(sql, backslashEscapes, false).stream()
-                .noneMatch(definition -> definition.head() == place));
-    }
-
-    /** Whether there is one anywhere. */
-    static boolean hasOpenAlter(String sql, boolean backslashEscapes) {
-        return openAlters(sql, backslashEscapes).findAny().isPresent();
-    }
-
-    /** Where they begin in the text. */
-    private static IntStream openAlters(String sql, boolean backslashEscapes) {
-        StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
-        return IntStream.range(0, tokens.size())
-                .filter(at -> tokens.is(at, "ALTER") && isOpen(tokens, at))
-                .map(at -> tokens.get(at).begin());
-    }
-
-    private static boolean isOpen(StatementTokens tokens, int at) {
-        boolean ignores = tokens.contains(at + 1, at + 3, "IGNORE");
-        return AlterTable.parse(tokens, at, false)
-                .filter(alter -> ignores || alter.addsNumbers() || alter.leavesOpen(true))
-                .filter(alter -> !isTemporary(tokens, at, alter.name()))
-                .isPresent();
-    }
-
-    /** The same text has made a temporary table of that name, which exists nowhere else. */
-    private static boolean isTemporary(StatementTokens tokens, int before, String name) {
-        for (int i = 0; i < before; i++) {
-            if (tokens.is(i, "TEMPORARY") && tokens.is(i + 1, "TABLE")) {
-                int at = tokens.is(i + 2, "IF") ? i + 5 : i + 2;
-                if (tokens.get(at).text().equalsIgnoreCase(name)) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    private static boolean definesBody(StatementTokens tokens, int first, int end) {
-        if (!tokens.is(first, "CREATE") && !tokens.is(first, "ALTER")) {
-            return false;
-        }
-        for (int i = first + 1; i < end && !tokens.is(i, "TABLE"); i++) {
-            if (tokens.get(i).kind() == SqlTokens.Kind.WORD
-                    && BODIES.contains(tokens.get(i).upper())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static List<Rename> renames(StatementTokens tokens, int first, int end) {
-        List<Rename> renames = new ArrayList<>();
-        if (!tokens.is(first + 1, "TABLE") && !tokens.is(first + 1, "TABLES")) {
-            return renames;
-        }
-        int at = tokens.is(first + 2, "IF") ? first + 4 : first + 2;
-        while (at < end) {
-            int to = at;
-            StringBuilder key = new StringBuilder();
-            while (to < end && !tokens.is(to, "TO")) {
-                key.append(tokens.get(to).upper());
-                to++;
-            }
-            int next = tokens.endOfItem(to + 1);
-            renames.add(new Rename(tokens.text(at, to), tokens.text(to + 1, next), key.toString()));
-            at = next + 1;
-        }
-        return renames;
+    /** Whether an {@code ALTER TABLE} in it adds computed values or numbers, or chooses among rows. */
+    public static boolean hasOpenAlter(String sql, boolean backslashEscapes) {
+        return of(sql, backslashEscapes).stream()
+                .flatMap(definition -> definition.alter().stream())
+                .anyMatch(alter -> alter.ignores() || alter.addsNumbers() || alter.leavesOpen(true));
     }
 }

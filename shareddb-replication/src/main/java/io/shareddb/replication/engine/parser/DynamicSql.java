@@ -3,7 +3,9 @@ package io.shareddb.replication.engine.parser;
 import io.shareddb.replication.engine.parser.SqlTokens.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Finds the texts of {@code PREPARE} and {@code EXECUTE IMMEDIATE} that may turn out to alter a table. Stateless. */
 public final class DynamicSql {
@@ -18,15 +20,19 @@ public final class DynamicSql {
     public static final String OPEN_ALTER = "(?is)ALTER\\s+(ONLINE\\s+)?(IGNORE\\s|.*\\bADD\\b("
             + "(\\s+(COLUMN|IF|NOT|EXISTS)\\b)*+\\s+\\S+\\s+SERIAL\\b(?!\\s*[(])"
             + "|.*\\b(AUTO_INCREMENT\\b(?!\\s*=)"
-            + "|DEFAULT\\b.*(" + SessionCall.pattern() + "))))";
+            + "|DEFAULT\\b.*(" + DefaultExpression.pattern() + "))))";
 
     private static final Pattern OTHER_STATEMENT = Pattern.compile(
-            "[\\s(]*(SELECT|WITH|INSERT|REPLACE|UPDATE|DELETE|CREATE|DROP|TRUNCATE|CALL|SHOW|DO|GRANT|REVOKE)\\b");
+            "[\\s(]*(SELECT|WITH|INSERT|REPLACE|UPDATE|DELETE|CREATE|DROP|TRUNCATE|CALL|SHOW|DO|(GRANT|REVOKE)\\s.*\\sON)\\b");
 
     private DynamicSql() {}
 
-    /** Where an expression stands that yields a statement. Places are those of characters in the text. */
-    public record Source(int begin, int end) {}
+    /**
+     * Where an expression stands that yields a statement. Places are those of characters in the text.
+     *
+     * @param literal the statement, if the expression is one string
+     */
+    public record Source(int begin, int end, Optional<String> literal) {}
 
     /** In order, also those in bodies of routines. Leaves out what the text itself shows to be harmless. */
     public static List<Source> unknownSources(String sql, boolean backslashEscapes) {
@@ -38,9 +44,13 @@ public final class DynamicSql {
                 continue;
             }
             int to = endOfSource(tokens, from);
-            if (to > from && !isHarmless(tokens, at, from, to, backslashEscapes)) {
-                found.add(
-                        new Source(tokens.get(from).begin(), tokens.get(to - 1).end()));
+            if (to > from && !isHarmless(tokens, at, from, to)) {
+                StatementTokens.Token first = tokens.get(from);
+                boolean literal = to == from + 1 && first.kind() == Kind.STRING;
+                found.add(new Source(
+                        first.begin(),
+                        tokens.get(to - 1).end(),
+                        Optional.of(first.text()).filter(text -> literal)));
             }
             at = to;
         }
@@ -66,12 +76,12 @@ public final class DynamicSql {
         return at;
     }
 
-    private static boolean isHarmless(StatementTokens tokens, int at, int from, int to, boolean backslashEscapes) {
+    private static boolean isHarmless(StatementTokens tokens, int at, int from, int to) {
         if (to > from + 1) {
             return beginsOtherStatement(tokens, from);
         }
         if (tokens.get(from).kind() == Kind.STRING) {
-            return !DefinitionText.hasOpenAlter(tokens.get(from).text(), backslashEscapes);
+            return false;
         }
         return isJustSetToOtherStatement(tokens, at, tokens.text(from, to));
     }
@@ -90,6 +100,11 @@ public final class DynamicSql {
     private static boolean beginsOtherStatement(StatementTokens tokens, int at) {
         StatementTokens.Token first = tokens.get(tokens.is(at, "CONCAT") ? at + 2 : at);
         return first.kind() == Kind.STRING
-                && OTHER_STATEMENT.matcher(first.upper()).lookingAt();
+                && OTHER_STATEMENT.matcher(first.upper()).lookingAt()
+                && !(first.upper().contains("CREATE") && dependsOnSetting(tokens.text(at, tokens.endOfStatement(at))));
+    }
+
+    private static boolean dependsOnSetting(String text) {
+        return Stream.of(DefinitionSetting.values()).anyMatch(setting -> setting.shapes(text));
     }
 }

@@ -225,6 +225,7 @@ public final class SqlTokens {
             char c = sql.charAt(i);
             if (kind == Kind.STRING && backslashEscapes && c == '\\' && i + 1 < end) {
                 i++;
+                text.append(sql.charAt(i) == '%' || sql.charAt(i) == '_' ? "\\" : ""); // they keep it, for LIKE
                 text.append(unescaped(sql.charAt(i)));
             } else {
                 text.append(c);
@@ -242,6 +243,8 @@ public final class SqlTokens {
             case 't' -> '\t';
             case 'r' -> '\r';
             case '0' -> 0;
+            case 'b' -> '\b';
+            case 'Z' -> 26;
             default -> c;
         };
     }

@@ -3,6 +3,9 @@ package io.shareddb.replication.engine.parser;
 import io.shareddb.replication.engine.parser.SqlTokens.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * All tokens of a text with their places, for statements of which parts are replaced. Beyond the last one there are
@@ -110,5 +113,49 @@ final class StatementTokens {
             at++;
         }
         return at;
+    }
+
+    /** The tokens with single spaces between them, and {@code x} for all that is quoted. */
+    String code(int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(this::get)
+                .map(token -> token.kind() == Kind.WORD || token.kind() == Kind.SYMBOL ? token.text() : "x")
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Where the text of these tokens ends, with the end of an executable comment that begins among them. */
+    int end(int from, int to) {
+        int end = get(to - 1).end();
+        for (int at = to - 1; at > from; at--) {
+            String gap = sql.substring(get(at - 1).end(), get(at).begin());
+            if (gap.contains("/*") || gap.contains("*/")) {
+                int close = sql.substring(end, get(to).begin()).indexOf("*/");
+                return gap.lastIndexOf("/*") > gap.lastIndexOf("*/") && close >= 0 ? end + close + 2 : end;
+            }
+        }
+        return end;
+    }
+
+    /** The text from one token to before another one, with a space in place of each comment or mark of one. */
+    String withoutComments(int from, int to) {
+        StringBuilder out = new StringBuilder();
+        for (int at = from; at < to; at++) {
+            out.append(at > from && hasGapBefore(at) ? " " : "").append(text(at, at + 1));
+        }
+        return out.toString();
+    }
+
+    boolean hasGapBefore(int index) {
+        return get(index - 1).end() < get(index).begin();
+    }
+
+    /** The first of {@code keywords} outside brackets; {@code to} if there is none. */
+    int find(int from, int to, Set<String> keywords) {
+        for (int at = from; at < to; at = isSymbol(at, '(') ? closing(at) + 1 : at + 1) {
+            if (get(at).kind() == Kind.WORD && keywords.contains(get(at).upper())) {
+                return at;
+            }
+        }
+        return to;
     }
 }

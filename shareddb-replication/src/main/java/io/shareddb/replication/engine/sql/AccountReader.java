@@ -1,9 +1,9 @@
 package io.shareddb.replication.engine.sql;
 
-import io.shareddb.replication.engine.parser.SqlTokens;
 import io.shareddb.protocol.auth.CachingSha2Password;
 import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.wire.Bytes;
+import io.shareddb.replication.engine.parser.SqlTokens;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

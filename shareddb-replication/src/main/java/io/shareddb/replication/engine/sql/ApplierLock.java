@@ -1,7 +1,6 @@
 package io.shareddb.replication.engine.sql;
 
 import io.shareddb.replication.engine.EngineException;
-import io.shareddb.replication.engine.sql.AdminSession;
 import java.time.Duration;
 
 /**
@@ -21,7 +20,8 @@ public final class ApplierLock {
      */
     public static void take(AdminSession session, Duration limit) {
         if (!"1".equals(session.value("SELECT GET_LOCK(" + NAME + ", " + limit.toSeconds() + ")"))) {
-            throw new EngineException("the engine's applier is held by a copy that is being made, or is restarting (try again later)");
+            throw new EngineException(
+                    "the engine's applier is held by a copy that is being made, or is restarting (try again later)");
         }
     }
 

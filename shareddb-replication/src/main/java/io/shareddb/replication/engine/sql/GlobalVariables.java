@@ -1,10 +1,8 @@
 package io.shareddb.replication.engine.sql;
 
-import io.shareddb.replication.engine.parser.DefinitionSetting;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import io.shareddb.replication.engine.parser.RefusalTable;
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.engine.parser.DefinitionSetting;
+import io.shareddb.replication.engine.parser.RefusalTable;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,6 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +42,9 @@ public final class GlobalVariables {
     /** A condition on the table: what may decide whether a definition succeeds, or what it makes. */
     private static final String OF_DEFINITIONS = "name IN ('automatic_sp_privileges','innodb_default_row_format',"
             + "'innodb_file_per_table','innodb_ft_server_stopword_table','log_bin_trust_function_creators',"
-            + Stream.of(DefinitionSetting.values()).map(setting -> "'" + setting.variable() + "'").collect(Collectors.joining(","))
+            + Stream.of(DefinitionSetting.values())
+                    .map(setting -> "'" + setting.variable() + "'")
+                    .collect(Collectors.joining(","))
             + ")";
 
     private static final String ADOPTION_LOCK = "'shareddb.variables'";

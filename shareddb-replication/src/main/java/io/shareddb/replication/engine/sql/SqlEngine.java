@@ -1,12 +1,12 @@
 package io.shareddb.replication.engine.sql;
 
-import io.shareddb.replication.engine.parser.RefusalTable;
 import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineInfo;
 import io.shareddb.replication.engine.SessionDialect;
 import io.shareddb.replication.engine.bulk.BulkConnection;
+import io.shareddb.replication.engine.parser.RefusalTable;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.SnapshotLoader;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.shareddb.replication.engine.mysql;
 
-import io.shareddb.replication.engine.sql.ApplierLock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.shareddb.replication.engine.RelayAddress;
 import io.shareddb.replication.engine.TestEngine;
 import io.shareddb.replication.engine.TestEngines;
 import io.shareddb.replication.engine.sql.AdminSession;
+import io.shareddb.replication.engine.sql.ApplierLock;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,5 @@
 package io.shareddb.replication.engine.parser;
 
-import io.shareddb.replication.engine.parser.RefusalTable;
 import io.shareddb.replication.engine.StatementPolicy;
 import java.util.ArrayList;
 import java.util.List;

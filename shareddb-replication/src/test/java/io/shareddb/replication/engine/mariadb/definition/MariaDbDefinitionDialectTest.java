@@ -1,9 +1,10 @@
-package io.shareddb.replication.engine.mariadb;
+package io.shareddb.replication.engine.mariadb.definition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.DefinitionDialect.Rewriting;
+import io.shareddb.replication.engine.mariadb.MariaDbFamily;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

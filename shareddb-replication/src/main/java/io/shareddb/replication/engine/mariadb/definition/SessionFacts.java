@@ -1,0 +1,79 @@
+package io.shareddb.replication.engine.mariadb.definition;
+
+import io.shareddb.replication.engine.parser.DefinitionSetting;
+import io.shareddb.replication.engine.parser.DefinitionText;
+import io.shareddb.replication.engine.parser.DefinitionText.Definition;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What the session that is about to execute definitions has answered to {@link #question}.
+ *
+ * @param words the names of each {@link Fact} that holds, and of each {@link DefinitionSetting} that differs from its
+ *     global value
+ */
+record SessionFacts(Set<String> words) {
+    /** What may hold besides. */
+    enum Fact {
+        UTF8_IS_UTF8MB4,
+        ORACLE,
+        SINCE_11_2,
+        /** All engines number the rows alike in the table that the first statement alters. */
+        ORDERED,
+        /** One of the altered tables is. */
+        PARTITIONED
+    }
+
+    static SessionFacts of(String answer) {
+        return new SessionFacts(Set.copyOf(List.of(answer.split(",", -1))));
+    }
+
+    /** An expression that yields the answer. */
+    static String question(List<Definition> definitions, boolean backslashEscapes) {
+        Set<String> facts = new LinkedHashSet<>();
+        facts.add(when("NOT FIND_IN_SET('UTF8_IS_UTF8MB3',@@old_mode)", Fact.UTF8_IS_UTF8MB4));
+        facts.add(when("FIND_IN_SET('ORACLE',@@sql_mode)", Fact.ORACLE));
+        facts.add(when("0 /*M!110200 +1 */", Fact.SINCE_11_2));
+        for (DefinitionSetting setting : DefinitionSetting.values()) {
+            String differs = "NOT (" + setting.isGlobal() + ")";
+            facts.add(when(isRecent(setting) ? "0 /*M!110200 OR " + differs + " */" : differs, setting));
+        }
+        for (Definition definition : definitions) {
+            definition.alter().ifPresent(alter -> {
+                TableFacts table = TableFacts.of(alter.database(), alter.name(), backslashEscapes);
+                facts.add(when(table.isPartitioned(), Fact.PARTITIONED));
+                if (definition.placement() == DefinitionText.Placement.FIRST && alter.dependsOnOrder()) {
+                    String counts = alter.addsNumbers() ? " AND " + table.counter() + " IS NULL" : "";
+                    facts.add(when(table.isOrdered() + counts, Fact.ORDERED));
+                }
+            });
+        }
+        return "CONCAT_WS(','," + String.join(",", facts) + ")";
+    }
+
+    private static String when(String condition, Enum<?> word) {
+        return "IF(" + condition + ",'" + word.name() + "',NULL)";
+    }
+
+    private static boolean isRecent(DefinitionSetting setting) {
+        return setting == DefinitionSetting.BLOCK_ENCRYPTION_MODE;
+    }
+
+    boolean holds(Fact fact) {
+        return words.contains(fact.name());
+    }
+
+    boolean differs(DefinitionSetting setting) {
+        return words.contains(setting.name());
+    }
+
+    /** Those that this engine has and that its clients may set. */
+    List<DefinitionSetting> settings() {
+        return Stream.of(DefinitionSetting.values())
+                .filter(setting -> setting != DefinitionSetting.INNODB_FT_USER_STOPWORD_TABLE)
+                .filter(setting -> !isRecent(setting) || holds(Fact.SINCE_11_2))
+                .toList();
+    }
+}

@@ -1,0 +1,120 @@
+package io.shareddb.replication.engine.mariadb.definition;
+
+import io.shareddb.replication.engine.parser.AlterTable;
+import io.shareddb.replication.engine.parser.DefaultExpression;
+import io.shareddb.replication.engine.parser.DefaultExpression.Part;
+import io.shareddb.replication.engine.parser.DefaultExpression.Source;
+import io.shareddb.replication.engine.parser.NewColumn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The new columns of an {@code ALTER TABLE} whose values the leader computes beforehand, in invisible columns: those
+ * with an open default, and those that such a default reads. Immutable.
+ */
+final class StagedColumns {
+    /** Signs that the engine would copy the table, and so compute {@code RAND()} for each row. */
+    private static final Pattern COPIES =
+            Pattern.compile("(?i)\\b(UNIQUE|PRIMARY|COPY|STORED|PERSISTENT|MODIFY|CHANGE)\\b");
+
+    private final AlterTable alter;
+    private final String prefix;
+    private final List<NewColumn> columns = new ArrayList<>();
+
+    StagedColumns(AlterTable alter, String prefix) {
+        this.alter = alter;
+        this.prefix = prefix;
+        List<NewColumn> added = alter.columns();
+        for (int i = added.size() - 1; i >= 0; i--) {
+            NewColumn column = added.get(i);
+            if (column.value().isOpen() || parts(Source.NAME).anyMatch(part -> column.isCalled(part.name()))) {
+                columns.add(0, column);
+            }
+        }
+    }
+
+    List<NewColumn> all() {
+        return List.copyOf(columns);
+    }
+
+    /** Those whose values travel as changes of rows. The others have theirs in the text of a definition. */
+    List<NewColumn> byRow() {
+        return columns.stream().filter(this::variesByRow).toList();
+    }
+
+    private boolean variesByRow(NewColumn column) {
+        DefaultExpression value = column.value();
+        if (value.has(Source.ROW)
+                || value.has(Source.SEQUENCE)
+                || value.parts().stream().anyMatch(part -> read(part).isPresent())) {
+            return true;
+        }
+        return value.has(Source.RANDOM)
+                && (value.has(Source.NAME)
+                        || parts(Source.ROW).findAny().isPresent()
+                        || alter.items().stream()
+                                .anyMatch(item -> COPIES.matcher(item.text()).find()));
+    }
+
+    Stream<Part> parts(Source source) {
+        return columns.stream()
+                .flatMap(column -> column.value().parts().stream())
+                .filter(part -> part.source() == source);
+    }
+
+    /** Of the invisible column that stands for it. */
+    String name(NewColumn column) {
+        return prefix + "_" + columns.indexOf(column);
+    }
+
+    /** Its default, which reads invisible columns in place of new ones. */
+    String expression(NewColumn column) {
+        return column.value().parts().stream()
+                .map(part -> read(part).map(other -> " " + name(other)).orElse(part.text()))
+                .collect(Collectors.joining("", "(", ")"));
+    }
+
+    private Optional<NewColumn> read(Part part) {
+        return columns.stream()
+                .filter(column -> part.source() == Source.NAME && column.isCalled(part.name()))
+                .findFirst();
+    }
+
+    /** Its default with a placeholder for each of its {@link #parameters}. The binlog gets their values. */
+    static String withPlaceholders(NewColumn column) {
+        return column.value().parts().stream()
+                .map(part -> isParameter(part) ? " ? " : part.text())
+                .collect(Collectors.joining("", "(", ")"));
+    }
+
+    static List<String> parameters(NewColumn column) {
+        return column.value().parts().stream()
+                .filter(StagedColumns::isParameter)
+                .map(Part::text)
+                .toList();
+    }
+
+    private static boolean isParameter(Part part) {
+        return part.source() == Source.SESSION || part.source() == Source.RANDOM;
+    }
+
+    /** The item that turns the invisible column into the client's, at the place that {@code ADD} would give it. */
+    String reveal(NewColumn column) {
+        Optional<NewColumn> last = Optional.empty();
+        for (NewColumn earlier : alter.columns().subList(0, alter.columns().indexOf(column))) {
+            if (earlier.after().isEmpty()
+                    || last.filter(end -> end.isCalled(earlier.after().orElseThrow()))
+                            .isPresent()) {
+                last = Optional.of(earlier);
+            }
+        }
+        String place = column.after().isEmpty() && last.isPresent()
+                ? " AFTER " + last.get().name()
+                : "";
+        return "CHANGE COLUMN " + name(column) + " " + column.name() + " " + column.definition() + place;
+    }
+}
