@@ -17,6 +17,7 @@ import io.shareddb.server.accounts.EngineAccounts;
 import io.shareddb.server.cluster.ClusterAccess;
 import io.shareddb.server.cluster.CommitGate;
 import io.shareddb.server.cluster.CommittedHistory;
+import io.shareddb.server.cluster.EngineTimeouts;
 import io.shareddb.server.cluster.LocalEngine;
 import io.shareddb.server.cluster.NodeNumber;
 import io.shareddb.server.history.NodeHistory;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** What the proxy sees of the node, from before it is a member. Thread-safe; nothing blocks. */
@@ -42,8 +44,8 @@ final class ProxyView implements ClusterAccess, CommitGate {
 
     private final NodeId own;
     private final RestoreFence fence = new RestoreFence();
-    private final StoredPrograms programs =
-            new StoredPrograms(() -> running().flatMap(ProxyView::place).map(EngineAccess::administration));
+    private final StoredPrograms programs = new StoredPrograms(this::administration);
+    private final EngineTimeouts timeouts = new EngineTimeouts(this::administration);
     private final List<Consumer<RoleView>> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable ClusterMember member;
 
@@ -74,6 +76,15 @@ final class ProxyView implements ClusterAccess, CommitGate {
         return Optional.of(programs);
     }
 
+    private Optional<DataSource> administration() {
+        return running().flatMap(ProxyView::place).map(EngineAccess::administration);
+    }
+
+    @Override
+    public Optional<Duration> waitTimeout(boolean interactive) {
+        return timeouts.of(interactive);
+    }
+
     RestoreFence fence() {
         return fence;
     }
@@ -99,7 +110,7 @@ final class ProxyView implements ClusterAccess, CommitGate {
         ClusterMember joined = member;
         return joined == null
                 ? CompletableFuture.failedFuture(new IllegalStateException("not a member yet"))
-                : joined.role().recordVariables();
+                : joined.role().recordVariables().thenCompose(done -> timeouts.refresh());
     }
 
     @Override
@@ -107,7 +118,9 @@ final class ProxyView implements ClusterAccess, CommitGate {
         ClusterMember joined = member;
         return joined == null
                 ? CompletableFuture.completedFuture(null)
-                : joined.role().adoptVariables(joined.archive().committed().position(), limit);
+                : joined.role()
+                        .adoptVariables(joined.archive().committed().position(), limit)
+                        .thenCompose(done -> timeouts.refresh());
     }
 
     @Override

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.mysql.cj.NativeSession;
+import com.mysql.cj.jdbc.JdbcConnection;
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.DefinitionDialect.Rewriting;
 import io.shareddb.replication.engine.Engine;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -90,6 +93,11 @@ class DefinitionIT {
                 run(session, "SET innodb_ft_enable_stopword = 0");
                 define(fixture, session, "CREATE TABLE words (s TEXT, FULLTEXT (s))");
                 run(session, "INSERT INTO words VALUES ('about this')");
+                define(
+                        fixture,
+                        session,
+                        "CREATE PROCEDURE index_again() ALTER TABLE words DROP KEY s, ADD FULLTEXT f (s), FORCE");
+                run(session, "CALL index_again()");
             }
             fixture.awaitApplied(follower);
             assertThat(content(follower)).as("seed=%d", seed).isEqualTo(content(leader));
@@ -129,6 +137,50 @@ class DefinitionIT {
                 }
             }
         }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.shareddb.replication.engine.TestEngines#mariaDb")
+    void definitionsEndAsOnAPlainEngine(TestEngines.Choice choice) throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+            TestEngine leader = fixture.leader();
+            TestEngine follower = fixture.follower();
+            SoftAssertions softly = new SoftAssertions();
+            for (String line : DefinitionCases.all()) {
+                List<String> plain = outcome(fixture, leader, line, false);
+                softly.assertThat(outcome(fixture, leader, line, true)).as(line).isEqualTo(plain);
+                fixture.awaitApplied(follower);
+                softly.assertThat(withoutCounters(content(follower)))
+                        .as("follower: %s", line)
+                        .isEqualTo(withoutCounters(content(leader)));
+            }
+            softly.assertAll();
+        }
+    }
+
+    /** The errors of a case, and what it leaves. */
+    private static List<String> outcome(ReplicationFixture fixture, TestEngine leader, String line, boolean replicated)
+            throws SQLException {
+        List<String> outcome = new ArrayList<>();
+        try (Connection session = leader.asClient()) {
+            ((NativeSession) session.unwrap(JdbcConnection.class).getSession()).enableMultiQueries();
+            run(session, "SET sql_log_bin = " + replicated, "CREATE OR REPLACE DATABASE d", "USE d");
+            for (String sql : DefinitionCases.texts(line)) {
+                try {
+                    run(
+                            session,
+                            replicated
+                                    ? rewriting(fixture.family.definitions(), session, sql)
+                                            .sql()
+                                    : sql);
+                } catch (SQLException e) {
+                    assertThat(e.getErrorCode()).as("%s: %s", sql, e).isNotIn(0, SYNTAX_ERROR);
+                    outcome.add(sql + ": " + e.getErrorCode());
+                }
+            }
+        }
+        outcome.addAll(withoutCounters(content(leader)));
+        return DefinitionCases.withNumberedUuids(outcome);
     }
 
     /** The follower begins when the leader has long had other values again. */
@@ -193,6 +245,8 @@ class DefinitionIT {
                     "ALTER TABLE late ADD c INT DEFAULT NEXT VALUE FOR s",
                     "ALTER TABLE late ADD c INT AUTO_INCREMENT PRIMARY KEY",
                     "ALTER TABLE late ADD COLUMN `c` SERIAL",
+                    "ALTER TABLE late ADD c INT DEFAULT (WEEK(NOW()))",
+                    "GRANT some_role TO CURRENT_USER",
                     "ALTER IGNORE TABLE late ADD UNIQUE (n)")) {
                 run(session, "SET @s = " + Quoting.string(open));
                 assertThatThrownBy(() -> define(fixture, session, call), "%s: %s", call, open)
@@ -273,6 +327,13 @@ class DefinitionIT {
                 assertThat(rewriting(dialect, session, numbers).refusal()).isEmpty();
                 run(session, "INSERT INTO t VALUES (1), (2)");
                 assertThat(rewriting(dialect, session, numbers).refusal()).isPresent();
+                assertThat(rewriting(dialect, session, "DO 1; " + numbers).refusal())
+                        .isPresent();
+                run(
+                        session,
+                        rewriting(dialect, session, "CREATE PROCEDURE p() " + numbers)
+                                .sql());
+                assertThatThrownBy(() -> run(session, "CALL p()")).hasMessageContaining("Shared DB refuses numbering");
                 String week = "ALTER TABLE t ADD w INT DEFAULT (WEEK('2024-01-01'))";
                 assertThat(rewriting(dialect, session, week).refusal()).isEmpty();
                 run(session, "SET default_week_format = 3");
@@ -388,6 +449,7 @@ class DefinitionIT {
                     .sorted()
                     .forEach(content::add);
         }
+        content.add(engine.query("SELECT * FROM mysql.db WHERE db = 'd'").toString());
         return content;
     }
 }

@@ -66,6 +66,11 @@ public interface ClusterAccess {
         return Optional.empty();
     }
 
+    /** As {@link EngineTimeouts#of}. */
+    default Optional<Duration> waitTimeout(boolean interactive) {
+        return Optional.empty();
+    }
+
     /** Empty where nothing is ever restored. */
     default Optional<RestoreFence> restoreFence() {
         return Optional.empty();

@@ -61,4 +61,8 @@ public final class EngineCache {
         return last().map(engine -> engine.family().sessions().knowsProcessInfo(engine.version()))
                 .orElse(true);
     }
+
+    public boolean isMariaDb() {
+        return last().filter(engine -> engine.family().name().equals("mariadb")).isPresent();
+    }
 }

@@ -288,6 +288,34 @@ public final class ProxyErrors {
         return new ErrPacket(1317, "70100", "Query execution was interrupted");
     }
 
+    /** It ends a block without its handler: {@code KILL QUERY}, a time limit, or an error with a warning's SQLSTATE. */
+    public static boolean escapesHandlers(ErrPacket error) {
+        return error.number() == 1317 || error.number() == 1969 || "01000".equals(error.sqlState());
+    }
+
+    /** The database is not there, or not for this account. */
+    public static boolean isDatabaseUnavailable(ErrPacket error) {
+        return error.number() == 1049 || error.number() == 1044;
+    }
+
+    /** The account is gone or locked, or has another password. */
+    public static boolean isLoginRefused(ErrPacket error) {
+        return error.number() == 1045 || error.number() == 3118 || error.number() == 4151;
+    }
+
+    /** The account has as many connections as it may. */
+    public static boolean isAccountLimit(ErrPacket error) {
+        return error.number() == 1203 || error.number() == 1226;
+    }
+
+    /** For an open session that needs another connection to an engine; the SQLSTATE makes pools replace it. */
+    public static ErrPacket accountChanged(ErrPacket refusal) {
+        return new ErrPacket(
+                refusal.number(),
+                "08S01",
+                refusal.message() + "; the account has changed since this session logged in; connect again");
+    }
+
     public static ErrPacket notOwner(long id) {
         return new ErrPacket(1095, "HY000", "You are not owner of thread " + id);
     }

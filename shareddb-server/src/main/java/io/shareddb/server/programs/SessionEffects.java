@@ -24,11 +24,17 @@ record SessionEffects(Set<String> locks, Set<Trait> traits) {
             + "|\\bINTO\\s*+(?:[\\w$`]++\\s*+,\\s*+){0,200}+@"
             + "|\\b(?:CALL|DIAGNOSTICS)\\b[^;@]{0,1000}+@(?!@)");
     private static final Pattern ASSIGNMENT = Pattern.compile("(?i)(?:\\bSET|,)\\s*+" + VARIABLE + "\\s*+=");
+
+    /** One that the same body does not drop afterwards. Engines do not report those that a query fills. */
+    private static final Pattern TEMPORARY_TABLE = Pattern.compile(
+            "(?is)\\b(?:CREATE|REPLACE)\\s++TEMPORARY\\s++TABLE\\s*+(?:IF\\s++NOT\\s++EXISTS\\s*+)?+`?+(\\w*+)"
+                    + "(?!.*?\\bDROP\\b[^;]{0,200}\\b\\1\\b)");
+
     private static final Pattern RELEASE = Pattern.compile("(?i)\\bRELEASE_(?:LOCK|ALL_LOCKS)\\b");
 
     /** What else it does. */
     enum Trait {
-        /** It leaves what no other connection can ask for: a user variable, or a lock with a computed name. */
+        /** It leaves what no other connection can ask for: a user variable, a temporary table, or a lock with a computed name. */
         UNTRACEABLE,
         /** It assigns a user variable with {@code SET}, which the engine reports if the statement succeeds. */
         SETS_VARIABLE,
@@ -51,7 +57,8 @@ record SessionEffects(Set<String> locks, Set<Trait> traits) {
                 locks.add(lock.group(2));
             }
         }
-        if (UNREPORTED_ASSIGNMENT.matcher(body).find()) {
+        if (UNREPORTED_ASSIGNMENT.matcher(body).find()
+                || TEMPORARY_TABLE.matcher(body).find()) {
             traits.add(Trait.UNTRACEABLE);
         }
         if (ASSIGNMENT.matcher(body).find()) {

@@ -15,6 +15,8 @@ public sealed interface BinlogStatement {
     enum Question implements BinlogStatement {
         /** {@code SHOW MASTER STATUS} and its synonyms. */
         STATUS,
+        /** {@code SHOW REPLICA STATUS}: the leader's engine remembers that it has followed. */
+        REPLICA_STATUS,
         /** {@code SHOW BINARY LOGS}. */
         FILES,
         /** {@code SELECT @@global.gtid_purged}. */
@@ -51,7 +53,7 @@ public sealed interface BinlogStatement {
     Pattern START = Pattern.compile("(?i)\\s*+(?:/\\*.{0,100}?\\*/\\s*+)?(?:set|show|select\\s*+@)");
 
     /** Text without this is none of them. */
-    Pattern HINT = Pattern.compile("(?i)master|slave|@source_|@rpl_|binlog|binary|gtid_purged|log_replica");
+    Pattern HINT = Pattern.compile("(?i)master|slave|@source_|@rpl_|binlog|binary|gtid_purged|replica");
 
     /** Reads {@code sql}; empty if it is something else. */
     static Optional<BinlogStatement> parse(String sql) {
@@ -78,6 +80,8 @@ public sealed interface BinlogStatement {
                 .collect(Collectors.joining(" "));
         return switch (words.toUpperCase(Locale.ROOT)) {
             case "SHOW MASTER STATUS", "SHOW BINLOG STATUS", "SHOW BINARY LOG STATUS" -> Question.STATUS;
+            case "SHOW SLAVE STATUS", "SHOW REPLICA STATUS", "SHOW ALL SLAVES STATUS", "SHOW ALL REPLICAS STATUS" ->
+                Question.REPLICA_STATUS;
             case "SHOW BINARY LOGS", "SHOW MASTER LOGS" -> Question.FILES;
             case "SELECT @@GLOBAL.GTID_PURGED" -> Question.SELECT_PURGED;
             case "SHOW GLOBAL VARIABLES LIKE GTID_PURGED" -> Question.SHOW_PURGED;

@@ -2,6 +2,8 @@ package io.shareddb.server.routing;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * {@code KILL [HARD | SOFT] [CONNECTION | QUERY] id}, where the id may be {@code CONNECTION_ID()}.
@@ -54,6 +56,25 @@ public record KillStatement(long connectionId, boolean queryOnly) {
             return Optional.of(new KillStatement(Long.parseLong(id.get(0).text()), queryOnly));
         } catch (NumberFormatException e) {
             return Optional.empty();
+        }
+    }
+
+    /**
+     * A {@code KILL} whose id may be any expression.
+     *
+     * @param id its text
+     */
+    public record Computed(String id, boolean queryOnly) {
+        private static final Pattern FORM = Pattern.compile(
+                "(?i)\\s*KILL\\s++(?:(?:HARD|SOFT)\\s++)?+(?:(QUERY)\\s++|CONNECTION\\s++)?+(?!(?:ID|USER)\\b)([^;#]+);?\\s*");
+
+        /** Empty for other statements. */
+        public static Optional<Computed> parse(String sql) {
+            return Optional.of(sql)
+                    .filter(KillStatement::mayBeOne)
+                    .map(FORM::matcher)
+                    .filter(Matcher::matches)
+                    .map(found -> new Computed(found.group(2).strip(), found.group(1) != null));
         }
     }
 

@@ -65,6 +65,10 @@ final class ReadRules {
     private static final Pattern SESSION_COUNTERS =
             Pattern.compile("(?i)(com|handler|last_query|created_tmp|select|sort|bytes|questions).*");
 
+    /** Those of them that only the leader's connection counts. */
+    private static final Pattern WRITE_COUNTERS = Pattern.compile(
+            "(?i)(com|handler)\\\\?_(insert|write|update|delete|replace|load|call|begin|commit|rollback|create|alter|drop).*");
+
     private static final Set<String> LAST_VARIABLES = Set.of("WARNING_COUNT", "ERROR_COUNT");
 
     private static final Set<String> ABOUT_LAST = Set.of("OPTIMIZER_TRACE", "PROFILING");
@@ -265,6 +269,9 @@ final class ReadRules {
     /** {@code SHOW SESSION STATUS}, or without {@code SESSION} what only sessions count. */
     private static boolean asksForSessionsWork(List<Token> tokens, int at) {
         boolean like = at + 2 < tokens.size() && tokens.get(at + 1).isWord("LIKE");
+        if (like && WRITE_COUNTERS.matcher(tokens.get(at + 2).text()).matches()) {
+            return false;
+        }
         return at > 1
                 || (like && SESSION_COUNTERS.matcher(tokens.get(at + 2).text()).matches());
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * What statements ask about sessions, which engines would answer for their own connections: {@code CONNECTION_ID()},
@@ -13,6 +14,7 @@ public final class SessionReferences {
     private static final String CONNECTION_ID = "CONNECTION_ID";
     private static final String PROCESSLIST = "PROCESSLIST";
     private static final String KILL = "KILL";
+    private static final Pattern FOUND_ROWS = Pattern.compile("(?i)(?=[^;]*+;?\\s*$)[^;]*\\bFOUND_ROWS[(][)]");
 
     /**
      * Where these are named, ids are those of an engine's connections, and {@code CONNECTION_ID()} is compared with
@@ -74,12 +76,26 @@ public final class SessionReferences {
      * Puts {@code id} in place of each {@code CONNECTION_ID()}, under the same name where it is a column of a result.
      * What a routine or view is defined as stays, and so does what is compared with ids of engines.
      */
-    public static String withConnectionId(String sql, long id) {
-        Tokenizer.Tokens all = Tokenizer.tokenize(sql);
+    public static String withConnectionId(String sql, boolean backslashEscapes, long id) {
+        Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
+        return all.list().stream().anyMatch(SessionReferences::isOfEngine)
+                ? sql
+                : withResult(sql, all, CONNECTION_ID, id);
+    }
+
+    /** Whether {@code sql} may ask for the {@code FOUND_ROWS()} of a statement before it. */
+    public static boolean usesFoundRows(String sql) {
+        return sql.contains("()") && FOUND_ROWS.matcher(sql).lookingAt();
+    }
+
+    /** As {@link #withConnectionId}, for {@code FOUND_ROWS()}. */
+    public static String withFoundRows(String sql, boolean backslashEscapes, long rows) {
+        return withResult(sql, Tokenizer.tokenize(sql, backslashEscapes), "FOUND_ROWS", rows);
+    }
+
+    private static String withResult(String sql, Tokenizer.Tokens all, String function, long result) {
         List<Token> tokens = all.list();
-        if (tokens.isEmpty()
-                || isDefinition(tokens.get(0))
-                || tokens.stream().anyMatch(SessionReferences::isOfEngine)) {
+        if (tokens.isEmpty() || tokens.stream().anyMatch(SessionReferences::isDefinition)) {
             return sql;
         }
         StringBuilder text = new StringBuilder(sql.length() + 32);
@@ -92,12 +108,12 @@ public final class SessionReferences {
             if (depth == 0 && token.kind() == Token.Kind.WORD) {
                 selectList = token.isWord("SELECT") || (selectList && !AFTER_SELECT_LIST.contains(token.text()));
             }
-            if (!isCall(tokens, i)) {
+            if (!isCall(tokens, i, function)) {
                 continue;
             }
             int start = all.starts().get(i);
             int end = all.starts().get(i + 2) + 1;
-            text.append(sql, copied, start).append(id);
+            text.append(sql, copied, start).append(result);
             if (selectList && depth == 0 && isWholeColumn(tokens, i)) {
                 text.append(" AS `").append(sql, start, end).append('`');
             }
@@ -115,8 +131,8 @@ public final class SessionReferences {
                 && WITH_IDS_OF_ENGINES.contains(Token.word(token.text()).text());
     }
 
-    private static boolean isCall(List<Token> tokens, int at) {
-        return tokens.get(at).isWord(CONNECTION_ID)
+    private static boolean isCall(List<Token> tokens, int at, String function) {
+        return tokens.get(at).isWord(function)
                 && at + 2 < tokens.size()
                 && tokens.get(at + 1).isSymbol("(")
                 && tokens.get(at + 2).isSymbol(")")
@@ -134,20 +150,21 @@ public final class SessionReferences {
     }
 
     /** Whether {@code sql} reads the table. */
-    public static boolean readsProcessList(String sql) {
-        return !withProcessList(sql, "").equals(sql);
+    public static boolean readsProcessList(String sql, boolean backslashEscapes) {
+        return !withProcessList(sql, backslashEscapes, "").equals(sql);
     }
 
     /**
      * Puts {@code table}, an expression that yields one, in place of {@code information_schema.PROCESSLIST} in a query.
      */
-    public static String withProcessList(String sql, String table) {
-        Tokenizer.Tokens all = Tokenizer.tokenize(sql);
+    public static String withProcessList(String sql, boolean backslashEscapes, String table) {
+        Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
         List<Token> tokens = all.list();
         boolean query = tokens.stream()
                 .filter(token -> !token.isSymbol("("))
                 .findFirst()
-                .filter(first -> first.isWord("SELECT") || first.isWord("WITH"))
+                .filter(first ->
+                        first.isWord("SELECT") || first.isWord("WITH") || first.isWord("SET") || first.isWord("INSERT"))
                 .isPresent();
         if (!query || tokens.stream().anyMatch(SessionReferences::isOfEngine)) {
             return sql;
@@ -192,8 +209,8 @@ public final class SessionReferences {
     public record Kill(KillStatement statement, int start, int end) {}
 
     /** Those in a text of several statements, in order; empty for one that stands alone. */
-    public static List<Kill> kills(String sql) {
-        Tokenizer.Tokens all = Tokenizer.tokenize(sql);
+    public static List<Kill> kills(String sql, boolean backslashEscapes) {
+        Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
         List<Token> tokens = all.list();
         List<Kill> found = new ArrayList<>(0);
         if (tokens.isEmpty()

@@ -103,6 +103,7 @@ final class SetRules {
         Target target = Target.ANY;
         boolean computed = ReadRules.callsUnknown(tokens);
         boolean others = false; // than settings of the session
+        boolean globalScope = false; // a scope holds up to the next one
         int at = 0;
         while (at < tokens.size()) {
             if (isNames(tokens, at)) {
@@ -115,6 +116,7 @@ final class SetRules {
             boolean global =
                     isGlobalScope(tokens.get(at).text()) && tokens.get(at).kind() == Token.Kind.WORD;
             if (global || isScope(tokens.get(at))) {
+                globalScope = global;
                 at++;
             }
             if (at + 2 >= tokens.size()) {
@@ -145,7 +147,7 @@ final class SetRules {
                     && !name.scoped()
                     && OF_NEXT_TRANSACTION.contains(variable)) {
                 leaves.add(SessionPin.of(SessionPin.Reason.NEXT_TRANSACTION));
-            } else if (global || isGlobal(variable)) {
+            } else if ((globalScope && name.isName()) || isGlobal(variable)) {
                 others = true;
                 if (!names.contains(Statement.GLOBALS)) {
                     names.add(Statement.GLOBALS);

@@ -95,7 +95,7 @@ final class StateRules {
         return plain;
     }
 
-    /** {@code DROP [TEMPORARY] TABLE [IF EXISTS] name}: of one table; {@code DROP PREPARE name}. */
+    /** {@code DROP [TEMPORARY] TABLE [IF EXISTS] names};  {@code DROP PREPARE name}. */
     private static Statement drop(List<Token> tokens, Statement plain, Token second) {
         if (second.isWord("PREPARE")) {
             return plain.clearing(statementMark(tokens, 2));
@@ -109,9 +109,13 @@ final class StateRules {
                 && (tokens.get(at).isWord("IF") || tokens.get(at).isWord("EXISTS"))) {
             at++;
         }
-        String name = name(tokens, at);
-        boolean one = !name.isEmpty() && tokens.size() == at + (name.indexOf(SessionPin.IN_DATABASE) < 0 ? 1 : 3);
-        return one ? plain.clearing(new SessionPin(Reason.TEMPORARY_TABLE, name)) : plain;
+        Statement drop = plain;
+        for (int i = at; i < tokens.size(); i++) {
+            if ((i == at || tokens.get(i - 1).isSymbol(",")) && tokens.get(i).isName()) {
+                drop = drop.clearing(new SessionPin(Reason.TEMPORARY_TABLE, name(tokens, i)));
+            }
+        }
+        return drop;
     }
 
     /** What a prepared text does happens when it is executed, but its text is here. */

@@ -100,7 +100,9 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
 
     /** The same, but when it has succeeded this is gone. */
     public Statement clearing(SessionPin mark) {
-        return new Statement(kind, target, leaves, Set.of(mark), detail);
+        Set<SessionPin> all = new HashSet<>(clears);
+        all.add(mark);
+        return new Statement(kind, target, leaves, all, detail);
     }
 
     /** The same in {@code SET STATEMENT … FOR}. */

@@ -47,6 +47,7 @@ final class BinlogStatements {
                 .privileges(session.account().orElseThrow())
                 .thenApplyAsync(
                         granted -> Collections.disjoint(granted, MONITORS)
+                                        && !(question == Question.REPLICA_STATUS && granted.contains("SLAVE MONITOR"))
                                 ? Optional.<TextResult>empty()
                                 : Optional.of(answer(question, archive.get())),
                         context.binlogReaders().lookups())
@@ -66,7 +67,7 @@ final class BinlogStatements {
             case STATUS, FILES ->
                 session.isPeer() || context.cluster().leaderEndpoint().isEmpty();
             case SELECT_PURGED, SHOW_PURGED, REPLICA_UPDATES -> mySql;
-            case SLAVE_UPDATES -> true;
+            case SLAVE_UPDATES, REPLICA_STATUS -> true;
         };
     }
 
@@ -76,6 +77,9 @@ final class BinlogStatements {
         Committed end = archive.committed();
         return switch (question) {
             case STATUS -> status(end);
+            case REPLICA_STATUS ->
+                new TextResult(
+                        List.of(ColumnDefinition.text(mySql ? "Replica_IO_State" : "Slave_IO_State")), List.of());
             case FILES ->
                 new TextResult(
                         List.of(ColumnDefinition.text("Log_name"), ColumnDefinition.number("File_size")),

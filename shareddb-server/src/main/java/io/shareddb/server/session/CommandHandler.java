@@ -15,6 +15,7 @@ import io.shareddb.protocol.relay.ResponseStream.Form;
 import io.shareddb.protocol.relay.StatementText;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.replication.engine.StatementPolicy;
+import io.shareddb.replication.engine.parser.DefinitionText;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.cluster.LocalEngine;
 import io.shareddb.server.error.ProxyErrors;
@@ -32,10 +33,7 @@ import io.shareddb.server.routing.Statement.Target;
 import io.shareddb.server.routing.StatementClassifier;
 import io.shareddb.server.routing.StatementShapes;
 import io.shareddb.server.routing.TrackerChange;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,12 +72,14 @@ final class CommandHandler implements CommandStream.Sink {
     private final ProxySession session;
     private final ProxyStatements statements;
     private final KillHandler kills;
+    private final SessionQueries sessions;
     private @Nullable ChangeUser changeUser;
 
     CommandHandler(ProxySession session) {
         this.session = session;
         this.statements = new ProxyStatements(session);
         this.kills = new KillHandler(session);
+        this.sessions = new SessionQueries(session, kills);
     }
 
     @Override
@@ -196,8 +196,8 @@ final class CommandHandler implements CommandStream.Sink {
             return;
         }
         Optional<BinlogStatement> binlog = shape.isEmpty() ? BinlogStatement.parse(sql) : Optional.empty();
-        if (isAboutSessions(sql, text.get())) {
-            aboutSessions(sql, packet);
+        if (sessions.mayConcern(sql)) {
+            aboutSessions(text.get(), packet);
         } else if (binlog.isPresent()) {
             ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(packet)); // needs no release if it is not sent
             packet.release();
@@ -207,32 +207,14 @@ final class CommandHandler implements CommandStream.Sink {
         }
     }
 
-    /** Not where tokens are told apart by other rules, or characters by others than {@code text} shows. */
-    private boolean isAboutSessions(String sql, String text) {
-        return !session.isPeer() && SessionReferences.mayBeIn(sql) && backslashEscapes() && sql.equals(text);
-    }
-
-    /** What engines would answer for their own connections is put into the text, which may take a while. */
-    private void aboutSessions(String sql, ByteBuf packet) {
-        boolean several = session.capabilities().has(Capability.MULTI_STATEMENTS);
-        List<SessionReferences.Kill> among = several ? SessionReferences.kills(sql) : List.of();
-        CompletionStage<String> text;
-        if (!among.isEmpty() && KillStatement.parse(sql).isEmpty()) {
-            text = kills.killAmong(sql, among);
-        } else if (SessionReferences.readsProcessList(sql)) {
-            text = new ProcessList(session, sql)
-                    .all()
-                    .thenApply(entries -> SessionReferences.withProcessList(sql, ProcessList.table(entries)));
-        } else {
-            text = CompletableFuture.completedFuture(sql);
-        }
-        text.thenAccept(known -> {
+    private void aboutSessions(String text, ByteBuf packet) {
+        sessions.resolve(text).thenAccept(resolved -> {
             if (session.isClosed()) {
                 packet.release();
                 return;
             }
-            String changed = SessionReferences.withConnectionId(known, session.id());
-            query(changed, changed, Optional.empty(), StatementText.replaced(packet, sql, changed));
+            String sql = session.state().charset().hideTrailingBytes(resolved);
+            query(sql, resolved, Optional.empty(), StatementText.replaced(packet, text, resolved));
         });
     }
 
@@ -248,6 +230,12 @@ final class CommandHandler implements CommandStream.Sink {
         if (kill.isPresent()) {
             packet.release();
             kills.kill(kill.get());
+            return;
+        }
+        Optional<KillStatement.Computed> computed = KillStatement.Computed.parse(sql);
+        if (computed.isPresent()) {
+            packet.release();
+            kills.kill(computed.get());
             return;
         }
         Optional<ErrPacket> refusal = refuse(sql);
@@ -335,12 +323,12 @@ final class CommandHandler implements CommandStream.Sink {
         if (text.isEmpty()) {
             return;
         }
-        String asked = text.get();
-        boolean aboutSession = isAboutSessions(session.state().charset().hideTrailingBytes(asked), asked);
-        String changed = aboutSession ? SessionReferences.withConnectionId(asked, session.id()) : asked;
-        ByteBuf packet = StatementText.replaced(received, asked, changed);
-        String sql = session.state().charset().hideTrailingBytes(changed);
-        Optional<ErrPacket> refusal = session.isReadOnly() && !ReadOnlyRules.allow(sql, backslashEscapes())
+        SessionQueries.Preparation changed = sessions.prepare(text.get());
+        ByteBuf packet = StatementText.replaced(received, text.get(), changed.sql());
+        String sql = session.state().charset().hideTrailingBytes(changed.sql());
+        Optional<ErrPacket> refusal = session.isReadOnly()
+                        && !ReadOnlyRules.allow(
+                                session.state().charset().hideTrailingBytes(text.get()), backslashEscapes())
                 ? Optional.of(ProxyErrors.readOnlySession())
                 : refuse(sql);
         if (refusal.isPresent()) {
@@ -351,6 +339,7 @@ final class CommandHandler implements CommandStream.Sink {
         Statement found = classify(sql);
         session.start(new Request(CommandCode.STMT_PREPARE, preparation(found), "", Form.PREPARED, packet, false)
                 .preparing(found)
+                .showing(changed.template())
                 .with(ReadHint.of(sql)));
     }
 
@@ -378,6 +367,10 @@ final class CommandHandler implements CommandStream.Sink {
                 .with(prepared.hint())
                 .bringingTypes(prepared.noteTypes(command, packet, HEADER_BYTES));
         Backend bound = prepared.longDataAt();
+        if (bound == null && !prepared.template().isEmpty()) {
+            sessions.execute(prepared, request, packet);
+            return;
+        }
         session.start(bound == null ? request : request.onlyOn(bound));
     }
 
@@ -490,8 +483,9 @@ final class CommandHandler implements CommandStream.Sink {
             case CommandCode.QUERY, CommandCode.STMT_PREPARE -> {
                 Optional<String> sql = StatementText.of(head, 0, session.capabilities())
                         .map(session.state().charset()::hideTrailingBytes);
-                Optional<ErrPacket> refusal =
-                        sql.isEmpty() ? Optional.of(ProtocolErrors.malformed("query attributes")) : refuse(sql.get());
+                Optional<ErrPacket> refusal = sql.isEmpty()
+                        ? Optional.of(ProtocolErrors.malformed("query attributes"))
+                        : refuseLong(sql.get());
                 if (sql.isEmpty() || refusal.isPresent()) {
                     session.refuseAndClose(refusal.get());
                     return;
@@ -533,6 +527,15 @@ final class CommandHandler implements CommandStream.Sink {
             }
             default -> session.refuseAndClose(ProtocolErrors.tooLarge(CommandStream.WHOLE_BYTES));
         }
+    }
+
+    private Optional<ErrPacket> refuseLong(String head) {
+        boolean open = DefinitionText.mayDefine(head) && DefinitionText.hasOpenAlter(head, backslashEscapes());
+        return open
+                ? Optional.of(ProxyErrors.refused(new StatementPolicy.Refusal(
+                        "this ALTER TABLE in a text of more than 1 MB",
+                        "other nodes might compute other rows; send it as a statement of its own")))
+                : refuse(head);
     }
 
     @Override

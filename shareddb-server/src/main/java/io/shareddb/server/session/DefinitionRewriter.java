@@ -104,6 +104,9 @@ final class DefinitionRewriter {
             refused.accept(ProxyErrors.refused(refusal.get()));
             return;
         }
+        request.cleanup(rewriting.cleanup().stream()
+                .map(ClientCharset::unmarkTrailingBytes)
+                .toList());
         request.rewrite(sql.length(), ClientCharset.unmarkTrailingBytes(rewriting.sql()));
         done.run();
     }

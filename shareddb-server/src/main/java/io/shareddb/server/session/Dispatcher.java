@@ -6,6 +6,7 @@ import io.shareddb.cluster.role.RoleView;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.replication.restore.RestoreFence;
 import io.shareddb.server.access.ApiLogin;
 import io.shareddb.server.access.SessionLogin;
@@ -14,12 +15,15 @@ import io.shareddb.server.backend.ConnectionRole;
 import io.shareddb.server.backend.InternalQuery;
 import io.shareddb.server.error.ProxyErrors;
 import io.shareddb.server.programs.StoredPrograms;
+import io.shareddb.server.routing.ClientCharset;
+import io.shareddb.server.routing.SessionReferences;
 import io.shareddb.server.routing.Statement.Kind;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,6 +114,8 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         } else {
             stepping = true;
             if (!preparation.begin(backend, request, session.state())
+                    && !asks(request, backend)
+                    && !carriesFoundRows(request, backend)
                     && !awaitsPrograms(request, backend)
                     && !session.tokens().prepare(request, backend, this::stepped)) {
                 stepping = false;
@@ -173,6 +179,54 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         }
     }
 
+    /** Sends a query of the proxy's own; false for a client's command. */
+    private boolean asks(Request request, Backend backend) {
+        Consumer<InternalQuery.Answer> asker = request.asker();
+        if (asker == null) {
+            return false;
+        }
+        wait.stop();
+        InternalQuery.run(backend, request.text()).thenAccept(answer -> {
+            stepping = false;
+            if (session.current() == request) {
+                session.forgetCurrent();
+                asker.accept(answer);
+            } else {
+                dispatch();
+            }
+        });
+        return true;
+    }
+
+    /** Asks this follower's engine for a {@code FOUND_ROWS()} that the leader's would be asked for. */
+    private boolean carriesFoundRows(Request request, Backend backend) {
+        Backend reader = links.at(ConnectionRole.READER);
+        SessionState state = session.state();
+        String sql = request.text();
+        if (reader == null
+                || reader == backend
+                || !state.selectedLocally()
+                || request.command() != CommandCode.QUERY
+                || request.isRewritten()
+                || state.charset() != ClientCharset.PLAIN
+                || !SessionReferences.usesFoundRows(sql)) {
+            return false;
+        }
+        state.selectedAt(ConnectionRole.WRITER);
+        InternalQuery.run(reader, "SELECT BINARY FOUND_ROWS()").thenAccept(answer -> {
+            if (session.current() == request && answer.value().isPresent()) {
+                request.rewrite(
+                        sql.length(),
+                        SessionReferences.withFoundRows(
+                                sql,
+                                state.backslashEscapes(),
+                                Long.parseLong(answer.value().get())));
+            }
+            stepped();
+        });
+        return true;
+    }
+
     /** Notes what stored programs may leave; true if they have to be read first. */
     private boolean awaitsPrograms(Request request, Backend backend) {
         Optional<StoredPrograms> programs = context.cluster().programs();
@@ -232,7 +286,8 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         wait.start(request, limit(request));
         Optional<SessionLogin> login = session.login();
         SessionSettings journal = session.state().journal();
-        boolean leaves = request.statement().kind() == Kind.USE; // a database that may be gone
+        boolean leaves =
+                request.statement().kind() == Kind.USE || request.isWithoutDatabase(); // a database that may be gone
         stepping = login.isPresent()
                 && opener.open(link, view, login.get(), leaves ? "" : journal.database(), journal.first());
     }
@@ -328,14 +383,12 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         if (failure instanceof SqlException refused && ProxyErrors.isTooManyConnections(refused.error())) {
             full = refused.error();
             context.idle().press();
+        } else if (failure instanceof SqlException refused
+                && ProxyErrors.isAccountLimit(refused.error())
+                && failures == 0) {
+            context.pool().clear(); // connections that no session has count for the limit
         } else if (failure instanceof SqlException refused && !ProxyErrors.isNotLeading(refused.error())) {
-            Request request = session.current();
-            if (link == ConnectionRole.READER && request != null) {
-                request.forLeader(true); // what it lacks, the default database for one, may not have arrived here
-                stepped();
-            } else {
-                refused(refused.error());
-            }
+            loginRefused(link, refused.error());
             return;
         }
         log.debug("session {}: no connection to {}: {}", session.id(), address, failure.toString());
@@ -347,6 +400,24 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
                 },
                 RETRY_MILLIS * failures,
                 TimeUnit.MILLISECONDS);
+    }
+
+    private void loginRefused(ConnectionRole link, ErrPacket error) {
+        Request request = session.current();
+        if (request != null && link == ConnectionRole.READER) {
+            request.forLeader(true); // what it lacks, the default database for one, may not have arrived here
+            stepped();
+        } else if (request == null || request.command() < 0) {
+            refused(error);
+        } else if (ProxyErrors.isDatabaseUnavailable(error) && !request.isWithoutDatabase()) {
+            request.withoutDatabase();
+            stepped();
+        } else if (ProxyErrors.isLoginRefused(error)) {
+            session.endAfterCommand();
+            refused(ProxyErrors.accountChanged(error));
+        } else {
+            refused(error);
+        }
     }
 
     @Override

@@ -31,10 +31,25 @@ final class IdleTimeout {
     private long lastActivityNanos = System.nanoTime();
     private long stuckSinceNanos;
     private long stuckBytes = -1;
+    private Optional<Duration> global = Optional.empty(); // as the session began
     private boolean watched; // a look at the session's own limit is due
 
     IdleTimeout(ProxySession session) {
         this.session = session;
+    }
+
+    /** The session begins, or begins anew. */
+    void startOver() {
+        global = session.isPeer()
+                ? Optional.empty()
+                : session.context().cluster().waitTimeout(session.capabilities().has(Capability.INTERACTIVE));
+        watch();
+    }
+
+    /** Its {@code wait_timeout}, unless that is the engines' default. */
+    private Optional<Duration> waitTimeout() {
+        Optional<Duration> own = session.state().journal().waitTimeout();
+        return own.isPresent() ? own : global;
     }
 
     /** The client has said something, or was answered. */
@@ -48,14 +63,13 @@ final class IdleTimeout {
      */
     void answered() {
         active();
-        if (!watched
-                && session.state()
-                        .journal()
-                        .waitTimeout()
-                        .filter(IdleTimeout::isShort)
-                        .isPresent()) {
+        watch();
+    }
+
+    private void watch() {
+        if (!watched && waitTimeout().filter(IdleTimeout::isShort).isPresent()) {
             watched = true;
-            watchIn(session.state().journal().waitTimeout().get());
+            watchIn(waitTimeout().orElseThrow());
         }
     }
 
@@ -70,7 +84,7 @@ final class IdleTimeout {
     private void lookAtOwnLimit() {
         long now = System.nanoTime();
         look(now, false);
-        Optional<Duration> limit = session.state().journal().waitTimeout().filter(IdleTimeout::isShort);
+        Optional<Duration> limit = waitTimeout().filter(IdleTimeout::isShort);
         watched = !session.isClosed() && limit.isPresent();
         if (watched) {
             Duration left = limit.get().minusNanos(now - lastActivityNanos);
@@ -118,7 +132,7 @@ final class IdleTimeout {
     /** What the session itself has set, if it has. */
     private Duration limit(ProxyConfig.Times times) {
         boolean interactive = session.capabilities().has(Capability.INTERACTIVE);
-        return session.state().journal().waitTimeout().orElse(interactive ? times.interactiveIdle() : times.idle());
+        return waitTimeout().orElse(interactive ? times.interactiveIdle() : times.idle());
     }
 
     private Duration restAfter(ProxyConfig.Times times, boolean pressed) {

@@ -45,6 +45,7 @@ final class InFlightCommand implements ResponseStream.Sink {
     private boolean commits;
     private boolean records; // the OK at hand waits until the cluster has what was set
     private boolean failed;
+    private boolean interrupted;
     private boolean hasResult;
     private @Nullable Gtid held;
     private boolean resolving;
@@ -86,6 +87,11 @@ final class InFlightCommand implements ResponseStream.Sink {
 
     boolean failed() {
         return failed;
+    }
+
+    /** Its error {@linkplain ProxyErrors#escapesHandlers escapes handlers}. */
+    boolean interrupted() {
+        return interrupted;
     }
 
     /** What it cost. */
@@ -147,6 +153,9 @@ final class InFlightCommand implements ResponseStream.Sink {
         rowsChanged += ok.affectedRows();
         fullScan |= ok.status().has(StatusFlag.NO_INDEX_USED) || ok.status().has(StatusFlag.NO_GOOD_INDEX_USED);
         noteInsertId(ok);
+        if (ok.endOfRows()) {
+            session.state().selectedAt(backend.route().link());
+        }
         if (!hasResult && backend.route().local()) {
             session.origin().executed(request);
         }
@@ -395,6 +404,7 @@ final class InFlightCommand implements ResponseStream.Sink {
     @Override
     public boolean error(ErrPacket error, boolean untouched) {
         failed = true;
+        interrupted = ProxyErrors.escapesHandlers(error);
         session.tokens().failed(error);
         session.state().diagnosed(true);
         if (session.isKilled() && !session.isPeer()) {
@@ -449,6 +459,7 @@ final class InFlightCommand implements ResponseStream.Sink {
         PreparedStatement added =
                 session.state().prepared().add(meaning, request.body(), database, parameters, attributes);
         added.hint(request.hint());
+        added.template(request.text());
         backend.install(added.id(), statementId);
         return added.id();
     }

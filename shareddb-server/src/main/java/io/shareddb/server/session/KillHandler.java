@@ -2,13 +2,19 @@ package io.shareddb.server.session;
 
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.replication.engine.StatementPolicy;
 import io.shareddb.server.access.Accounts;
 import io.shareddb.server.access.SessionLogin;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.cluster.LocalEngine;
 import io.shareddb.server.error.ProxyErrors;
+import io.shareddb.server.routing.ClientCharset;
 import io.shareddb.server.routing.KillStatement;
 import io.shareddb.server.routing.SessionReferences;
+import io.shareddb.server.routing.Statement;
+import io.shareddb.server.routing.StatementClassifier;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +55,28 @@ final class KillHandler {
                 session.reply(OkPacket.of(session.state().lastStatus()));
             }
         });
+    }
+
+    /** The same once the engine has computed the id, in the client's session. */
+    void kill(KillStatement.Computed kill) {
+        String sql = "SELECT CAST((" + kill.id() + ") AS SIGNED) LIMIT 1";
+        Statement query = StatementClassifier.classify(sql, session.state().backslashEscapes());
+        if (query.kind() != Statement.Kind.READ || query.pins()) {
+            session.reply(ProxyErrors.refused(new StatementPolicy.Refusal(
+                    "KILL with this expression", "it may have effects; compute the id first")));
+            return;
+        }
+        session.start(new Request(CommandCode.QUERY, query, "", ResponseStream.Form.RESULTS, null, false)
+                .showing(ClientCharset.unmarkTrailingBytes(sql))
+                .askedBy(answer -> answer.error()
+                        .ifPresentOrElse(
+                                session::reply,
+                                () -> kill(new KillStatement(
+                                        answer.value()
+                                                .filter(id -> id.matches("\\d+"))
+                                                .map(Long::parseLong)
+                                                .orElse(0L),
+                                        kill.queryOnly())))));
     }
 
     private boolean isOwn(KillStatement kill) {

@@ -2,8 +2,11 @@ package io.shareddb.server.session;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.relay.ExecutionLayout;
 import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.protocol.wire.Fields;
+import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Packets;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.routing.ReadHint;
@@ -26,7 +29,8 @@ public final class PreparedStatement {
     private static final int ID_OFFSET = Packets.HEADER_BYTES + 1;
     private final long id;
     private final Statement statement;
-    private final byte @Nullable [] sql;
+    private byte @Nullable [] sql;
+    private String template = "";
     private final String database;
     private final int parameters;
     private final boolean attributes;
@@ -77,6 +81,42 @@ public final class PreparedStatement {
      */
     String database() {
         return database;
+    }
+
+    /** The client's text where the proxy has to look at each execution; else empty. */
+    String template() {
+        return template;
+    }
+
+    void template(String text) {
+        template = text;
+    }
+
+    /** From now on connections prepare this text, one character for each byte. */
+    void redefine(String text) {
+        sql = text.getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    /** The only parameter of an execution, whose {@linkplain #noteTypes types are known}; 0 if it is no whole number. */
+    long onlyParameter(ByteBuf packet) {
+        byte[] known = types;
+        Optional<ExecutionLayout> layout =
+                ExecutionLayout.of(CommandCode.STMT_EXECUTE, packet, packet.readerIndex(), parameters, attributes);
+        if (known == null || layout.isEmpty()) {
+            return 0;
+        }
+        try {
+            ByteBuf value = packet.slice()
+                    .skipBytes(Math.max(layout.get().end(), layout.get().types()));
+            return switch (known[0] & 0xff) {
+                case ColumnType.LONG -> value.readUnsignedIntLE();
+                case ColumnType.LONGLONG -> value.readLongLE();
+                case ColumnType.DOUBLE -> (long) value.readDoubleLE();
+                default -> Long.parseLong(Fields.readLengthEncodedString(value));
+            };
+        } catch (IndexOutOfBoundsException | NumberFormatException | MalformedPacketException e) {
+            return 0;
+        }
     }
 
     /** What a comment in its text asks for. */

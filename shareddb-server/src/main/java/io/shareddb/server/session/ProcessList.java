@@ -150,6 +150,13 @@ final class ProcessList {
         return new TextResult(columns, rows);
     }
 
+    /** A query with the answer of {@code SHOW PROCESSLIST}. */
+    static String query(boolean full, boolean mariaDb) {
+        return "SELECT ID AS Id, USER AS User, HOST AS Host, DB AS db, COMMAND AS Command, TIME AS Time, STATE AS State, "
+                + (full ? "INFO" : "LEFT(INFO, " + SHORT_INFO + ")") + " AS Info"
+                + (mariaDb ? ", 0.000 AS Progress" : "") + " FROM information_schema.PROCESSLIST";
+    }
+
     /** A table with the same, for use in place of {@code information_schema.PROCESSLIST}. */
     static String table(List<ProcessEntry> entries) {
         StringBuilder json = new StringBuilder("[");

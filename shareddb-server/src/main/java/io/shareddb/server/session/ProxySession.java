@@ -347,6 +347,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         endLinks(leavesNothing());
         dispatcher().startOver();
         origin.reset();
+        idleness.startOver();
         state.discard();
         state = new SessionState();
         SessionLogin known = login;
@@ -483,6 +484,11 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         } else {
             dispatcher().dispatch();
         }
+    }
+
+    /** The request at hand was the proxy's own, and is done. The client's command is not answered yet. */
+    void forgetCurrent() {
+        current = null;
     }
 
     /** Tries again to send {@code request}, the command at hand, from the event loop. */

@@ -228,11 +228,7 @@ final class ProxyStatements {
 
     /** Answers the command at hand, which is {@code text}, with the sessions of the cluster. */
     boolean showProcessList(String text, boolean full) {
-        boolean mariaDb = session.context()
-                .engine()
-                .last()
-                .filter(engine -> engine.family().name().equals("mariadb"))
-                .isPresent();
+        boolean mariaDb = session.context().engine().isMariaDb();
         new ProcessList(session, text).all().thenAccept(entries -> reply(ProcessList.result(entries, full, mariaDb)));
         return true;
     }

@@ -6,13 +6,16 @@ import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Packets;
 import io.shareddb.server.backend.Backend;
+import io.shareddb.server.backend.InternalQuery;
 import io.shareddb.server.routing.ProxyStatement;
 import io.shareddb.server.routing.ReadHint;
 import io.shareddb.server.routing.Statement;
 import io.shareddb.server.statistics.StatementCounter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One command on its way through a session. Event loop only; owns its packet. */
@@ -43,6 +46,9 @@ final class Request {
     private @Nullable Backend only;
     private @Nullable Backend longDataSentTo;
     private boolean rewritten;
+    private boolean withoutDatabase;
+    private List<String> cleanup = List.of();
+    private @Nullable Consumer<InternalQuery.Answer> asker;
     private @Nullable ProxyStatement forLeadersProxy;
 
     /**
@@ -302,6 +308,35 @@ final class Request {
         return held == null
                 ? null
                 : ByteBufUtil.getBytes(held, held.readerIndex() + BODY_OFFSET, held.readableBytes() - BODY_OFFSET);
+    }
+
+    /** The proxy sends its text for itself, and this gets the answer; null for a client's command. */
+    @Nullable
+    Consumer<InternalQuery.Answer> asker() {
+        return asker;
+    }
+
+    Request askedBy(Consumer<InternalQuery.Answer> proxy) {
+        asker = proxy;
+        return this;
+    }
+
+    /** The session's default database cannot be chosen: somebody has dropped it, or revoked the right to it. */
+    boolean isWithoutDatabase() {
+        return withoutDatabase;
+    }
+
+    void withoutDatabase() {
+        withoutDatabase = true;
+    }
+
+    /** What its connection has to execute if it is interrupted. */
+    List<String> cleanup() {
+        return cleanup;
+    }
+
+    void cleanup(List<String> statements) {
+        cleanup = statements;
     }
 
     /** Its text is what the engine is to execute. */

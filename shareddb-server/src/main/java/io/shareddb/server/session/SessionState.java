@@ -45,6 +45,7 @@ final class SessionState {
     private @Nullable String lastGtid;
     private @Nullable String appliedGtid;
     private @Nullable ConnectionRole lastLink;
+    private boolean selectedLocally;
 
     SessionSettings journal() {
         return journal;
@@ -423,6 +424,15 @@ final class SessionState {
 
     void lastLink(ConnectionRole link) {
         lastLink = link;
+    }
+
+    /** The last result came from this follower's engine, which alone knows its {@code FOUND_ROWS()}. */
+    boolean selectedLocally() {
+        return selectedLocally;
+    }
+
+    void selectedAt(ConnectionRole link) {
+        selectedLocally = link == ConnectionRole.READER;
     }
 
     BinlogSettings binlog() {

@@ -76,6 +76,9 @@ final class SessionSync {
      * statement, in the one that was the default when its client prepared it. Empty if there is nothing to choose.
      */
     private static String missingDatabase(Backend backend, Request request, SessionSettings journal) {
+        if (request.isWithoutDatabase() && backend.database().isEmpty()) {
+            return "";
+        }
         PreparedStatement prepared = request.prepared();
         String own = prepared == null || backend.installed(prepared.id()) != null ? "" : prepared.database();
         String wanted = own.isEmpty() ? journal.database() : own;
@@ -92,6 +95,12 @@ final class SessionSync {
         InternalQuery.use(backend, database).thenAccept(answer -> {
             if (answer.error().isEmpty()) {
                 backend.database(database);
+                done.run();
+            } else if (backend.route().link() == ConnectionRole.WRITER
+                    && backend.database().isEmpty()
+                    && request.command() >= 0
+                    && ProxyErrors.isDatabaseUnavailable(answer.error().get())) {
+                request.withoutDatabase();
                 done.run();
             } else {
                 failed(backend, request, answer);

@@ -42,6 +42,7 @@ final class SessionVariableTracker {
     private final Runnable then;
     private final Deque<String> unknown = new ArrayDeque<>(2);
     private final Deque<String> locks = new ArrayDeque<>(0);
+    private final Deque<String> cleanup = new ArrayDeque<>(0);
     private boolean trackersChanged;
 
     /** @param then called when everything is known, perhaps before {@link #keep} returns */
@@ -71,6 +72,9 @@ final class SessionVariableTracker {
             state.clear(statement);
         }
         locks.addAll(state.locksAfter(statement));
+        if (done.interrupted()) {
+            cleanup.addAll(request.cleanup());
+        }
         settlePrograms(done);
     }
 
@@ -128,7 +132,7 @@ final class SessionVariableTracker {
         }
         Set<String> needed = needed();
         for (Map.Entry<String, String> variable : reported.variables().entrySet()) {
-            if (sets && needed.contains(variable.getKey())) {
+            if (sets && needed.contains(variable.getKey()) && !TrackedChanges.isAbout(variable.getKey())) {
                 note(variable.getKey(), Optional.of(variable.getValue()), false);
             } else {
                 // SET STATEMENT reports what has ended with it, and no report says whether a value is a number
@@ -183,6 +187,9 @@ final class SessionVariableTracker {
             ask(variable);
         } else if (lock != null) {
             askForLock(lock);
+        } else if (!cleanup.isEmpty() && session.links().has(backend)) {
+            state.leavesUnseen(); // the connection must not be given back meanwhile
+            InternalQuery.run(backend, cleanup.remove()).thenRun(this::next);
         } else if (trackersChanged) {
             trackersChanged = false;
             trackAgain();

@@ -23,7 +23,7 @@ class SessionReferencesTest {
                     """)
     void theSessionsIdStandsForThatOfAConnection(String sql, String changed) {
         assertThat(SessionReferences.mayBeIn(sql)).isTrue();
-        assertThat(SessionReferences.withConnectionId(sql, 7)).isEqualTo(changed);
+        assertThat(SessionReferences.withConnectionId(sql, true, 7)).isEqualTo(changed);
     }
 
     @ParameterizedTest
@@ -36,7 +36,7 @@ class SessionReferencesTest {
                 "CREATE VIEW v AS SELECT CONNECTION_ID() AS id"
             })
     void textDefinitionsAndIdsOfEnginesStay(String sql) {
-        assertThat(SessionReferences.withConnectionId(sql, 7)).isEqualTo(sql);
+        assertThat(SessionReferences.withConnectionId(sql, true, 7)).isEqualTo(sql);
     }
 
     @ParameterizedTest
@@ -49,18 +49,18 @@ class SessionReferencesTest {
                     SHOW CREATE TABLE information_schema.processlist                      | SHOW CREATE TABLE information_schema.processlist
                     """)
     void theListOfAllNodesStandsForThatOfAnEngine(String sql, String changed) {
-        assertThat(SessionReferences.withProcessList(sql, "(x)")).isEqualTo(changed);
+        assertThat(SessionReferences.withProcessList(sql, true, "(x)")).isEqualTo(changed);
     }
 
     @Test
     void killIsFoundAmongOtherStatements() {
         String sql = "SELECT 'KILL 1;'; KILL 5 ; kill query 6";
-        List<SessionReferences.Kill> kills = SessionReferences.kills(sql);
+        List<SessionReferences.Kill> kills = SessionReferences.kills(sql, true);
         assertThat(kills)
                 .extracting(SessionReferences.Kill::statement)
                 .containsExactly(new KillStatement(5, false), new KillStatement(6, true));
         assertThat(sql.substring(kills.get(0).start(), kills.get(0).end())).isEqualTo("KILL 5 ");
-        assertThat(SessionReferences.kills("KILL 5")).isEmpty();
+        assertThat(SessionReferences.kills("KILL 5", true)).isEmpty();
         assertThat(SessionReferences.mayBeIn("SELECT a FROM t")).isFalse();
     }
 }

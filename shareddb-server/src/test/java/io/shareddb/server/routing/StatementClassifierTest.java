@@ -256,7 +256,7 @@ class StatementClassifierTest {
                     DROP PREPARE s                       | SQL_STATEMENT s
                     DROP TEMPORARY TABLE IF EXISTS t     | TEMPORARY_TABLE t
                     DROP TABLE d.t;                      | TEMPORARY_TABLE d/t
-                    DROP TABLE t, u                      |
+                    DROP TABLE t, u                      | TEMPORARY_TABLE t, TEMPORARY_TABLE u
                     COMMIT                               | NEXT_TRANSACTION
                     SET timestamp = DEFAULT              | SETTING TIMESTAMP
                     XA COMMIT 'a'                        | UNKNOWN_STATEMENT XA

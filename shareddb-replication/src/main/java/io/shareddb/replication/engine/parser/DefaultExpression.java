@@ -88,7 +88,8 @@ public record DefaultExpression(List<Part> parts) {
 
     private static Source source(StatementTokens tokens, int at) {
         return switch (tokens.get(at).kind()) {
-            case USER_VARIABLE, SYSTEM_VARIABLE -> Source.SESSION;
+            case USER_VARIABLE -> tokens.isSymbol(at + 1, ':') ? Source.ROW : Source.SESSION;
+            case SYSTEM_VARIABLE -> Source.SESSION;
             case WORD, NAME -> sourceOfName(tokens, at);
             default -> Source.TEXT;
         };

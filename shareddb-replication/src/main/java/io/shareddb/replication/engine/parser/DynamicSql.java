@@ -23,7 +23,7 @@ public final class DynamicSql {
             + "|DEFAULT\\b.*(" + DefaultExpression.pattern() + "))))";
 
     private static final Pattern OTHER_STATEMENT = Pattern.compile(
-            "[\\s(]*(SELECT|WITH|INSERT|REPLACE|UPDATE|DELETE|CREATE|DROP|TRUNCATE|CALL|SHOW|DO|(GRANT|REVOKE)\\s.*\\sON)\\b");
+            "[\\s(]*(SELECT|WITH|INSERT|REPLACE|UPDATE|DELETE|CREATE|DROP|TRUNCATE|CALL|SHOW|DO|GRANT|REVOKE)\\b");
 
     private DynamicSql() {}
 
@@ -101,6 +101,7 @@ public final class DynamicSql {
         StatementTokens.Token first = tokens.get(tokens.is(at, "CONCAT") ? at + 2 : at);
         return first.kind() == Kind.STRING
                 && OTHER_STATEMENT.matcher(first.upper()).lookingAt()
+                && !first.upper().contains("CURRENT_")
                 && !(first.upper().contains("CREATE") && dependsOnSetting(tokens.text(at, tokens.endOfStatement(at))));
     }
 

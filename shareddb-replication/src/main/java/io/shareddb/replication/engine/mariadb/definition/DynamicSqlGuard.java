@@ -17,7 +17,7 @@ final class DynamicSqlGuard {
             "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1290, MESSAGE_TEXT='Shared DB cannot replicate this " + ADVICE
                     + "'";
 
-    /** See {@code RoleGrants}. */
+    /** See {@code Grants}. */
     private static final String OWN_ROLE = "^\\s*(GRANT|REVOKE)\\b(?!.*\\bON\\b).*\\bCURRENT_(USER|ROLE)\\b";
 
     private static final String DEFINITION = "^\\s*(ALTER|CREATE)\\b(?!.*\\b(TEMPORARY|SELECT)\\b).*";

@@ -135,10 +135,9 @@ final class ExactAlter {
             block.dynamic(altering("ALTER " + name + " SET DEFAULT " + staged.expression(column)));
             return;
         }
-        List<String> values = StagedColumns.parameters(column);
-        String rest = (column.notNull() ? "NOT NULL" : "NULL") + " DEFAULT " + StagedColumns.withPlaceholders(column);
-        block.statement("EXECUTE IMMEDIATE " + block.literal(altering(add + rest))
-                + (values.isEmpty() ? "" : " USING " + String.join(",", values)));
+        block.assembled(
+                block.literal(altering(add + (column.notNull() ? "NOT NULL" : "NULL") + " DEFAULT")),
+                StagedColumns.withValues(column, block::literal));
     }
 
     private void fill() {

@@ -3,7 +3,7 @@ package io.shareddb.replication.engine.mariadb.definition;
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.parser.DefinitionText;
 import io.shareddb.replication.engine.parser.DefinitionText.Prepared;
-import io.shareddb.replication.engine.parser.RoleGrants;
+import io.shareddb.replication.engine.parser.Grants;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 public final class MariaDbDefinitionDialect implements DefinitionDialect {
     @Override
     public boolean concerns(CharSequence sql) {
-        return DefinitionText.mayDefine(sql) || RoleGrants.mayBeIn(sql);
+        return DefinitionText.mayDefine(sql) || Grants.mayBeIn(sql);
     }
 
     /**

@@ -22,6 +22,8 @@ record SessionFacts(Set<String> words) {
         SINCE_11_2,
         /** All engines number the rows alike in the table that the first statement alters. */
         ORDERED,
+        /** The first statement renames a temporary table; not known before 11.2. */
+        RENAMES_TEMPORARY,
         /** One of the altered tables is. */
         PARTITIONED
     }
@@ -41,6 +43,11 @@ record SessionFacts(Set<String> words) {
             facts.add(when(isRecent(setting) ? "0 /*M!110200 OR " + differs + " */" : differs, setting));
         }
         for (Definition definition : definitions) {
+            if (definition.placement() == DefinitionText.Placement.FIRST
+                    && !definition.renames().isEmpty()) {
+                facts.add(
+                        when(TableFacts.anyTemporary(definition.renames(), backslashEscapes), Fact.RENAMES_TEMPORARY));
+            }
             definition.alter().ifPresent(alter -> {
                 TableFacts table = TableFacts.of(alter.database(), alter.name(), backslashEscapes);
                 facts.add(when(table.isPartitioned(), Fact.PARTITIONED));

@@ -8,6 +8,7 @@ import io.shareddb.replication.engine.parser.NewColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,8 +19,13 @@ import java.util.stream.Stream;
  */
 final class StagedColumns {
     /** Signs that the engine would copy the table, and so compute {@code RAND()} for each row. */
-    private static final Pattern COPIES =
-            Pattern.compile("(?i)\\b(UNIQUE|PRIMARY|COPY|STORED|PERSISTENT|MODIFY|CHANGE)\\b");
+    private static final Pattern COPIES = Pattern.compile("(?i)\\b(COPY|STORED|PERSISTENT|MODIFY|CHANGE)\\b");
+
+    /** Yields a literal for the value at {@code ?}. Strings are hexadecimal, whatever their character set. */
+    private static final String AS_LITERAL = "CASE WHEN ? IS NULL THEN ' NULL '"
+            + " WHEN CHARSET(?)=CHARSET(CONCAT(?)) THEN CONCAT(' _',CONVERT(CHARSET(?) USING ascii),' X''',HEX(?),''' ')"
+            + " WHEN ? LIKE '%:%' THEN CONCAT(' TIMESTAMP''',CONVERT(? USING ascii),''' ')"
+            + " ELSE CONCAT(' ',CONVERT(? USING ascii),' ') END";
 
     private final AlterTable alter;
     private final String prefix;
@@ -84,22 +90,13 @@ final class StagedColumns {
                 .findFirst();
     }
 
-    /** Its default with a placeholder for each of its {@link #parameters}. The binlog gets their values. */
-    static String withPlaceholders(NewColumn column) {
+    /** An expression that yields the text of its default, with literals for what only the leader's session knows. */
+    static String withValues(NewColumn column, UnaryOperator<String> literal) {
         return column.value().parts().stream()
-                .map(part -> isParameter(part) ? " ? " : part.text())
-                .collect(Collectors.joining("", "(", ")"));
-    }
-
-    static List<String> parameters(NewColumn column) {
-        return column.value().parts().stream()
-                .filter(StagedColumns::isParameter)
-                .map(Part::text)
-                .toList();
-    }
-
-    private static boolean isParameter(Part part) {
-        return part.source() == Source.SESSION || part.source() == Source.RANDOM;
+                .map(part -> part.source() == Source.SESSION || part.source() == Source.RANDOM
+                        ? AS_LITERAL.replace("?", part.text())
+                        : literal.apply(part.text()))
+                .collect(Collectors.joining(",", "CONCAT('(',", ",')')"));
     }
 
     /** The item that turns the invisible column into the client's, at the place that {@code ADD} would give it. */

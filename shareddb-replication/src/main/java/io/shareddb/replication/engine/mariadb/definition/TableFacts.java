@@ -1,5 +1,9 @@
 package io.shareddb.replication.engine.mariadb.definition;
 
+import io.shareddb.replication.engine.parser.DefinitionText;
+import java.util.List;
+import java.util.stream.Collectors;
+
 /**
  * SQL expressions that tell what a table is like when they are evaluated.
  *
@@ -30,6 +34,13 @@ record TableFacts(String schema, String name) {
     /** Never true before 11.2. */
     String isTemporary() {
         return has("tables", "i.table_type='TEMPORARY'");
+    }
+
+    static String anyTemporary(List<DefinitionText.Rename> renames, boolean backslashEscapes) {
+        return renames.stream()
+                .map(rename ->
+                        of(rename.database(), rename.name(), backslashEscapes).isTemporary())
+                .collect(Collectors.joining(" OR ", "(", ")"));
     }
 
     String isPartitioned() {

@@ -9,7 +9,7 @@ import io.shareddb.replication.engine.parser.DefinitionText.Definition;
 import io.shareddb.replication.engine.parser.DefinitionText.Placement;
 import io.shareddb.replication.engine.parser.DefinitionText.Rename;
 import io.shareddb.replication.engine.parser.DynamicSql;
-import io.shareddb.replication.engine.parser.RoleGrants;
+import io.shareddb.replication.engine.parser.Grants;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -42,6 +42,11 @@ final class TextRewriter {
     private static final Refusal ONLINE_COPY = new Refusal(
             "LOCK=NONE on a partitioned table",
             "if the engine copies it, it keeps rows that others roll back; add ALGORITHM=INPLACE, or leave LOCK out");
+    private static final Pattern LOCAL_HISTORY =
+            Pattern.compile("(?i) BIGINT [^,]*AS ROW START| BY SYSTEM_TIME LIMIT ");
+    private static final Refusal VERSIONING = new Refusal(
+            "system versioning by transaction ids or with partitions by LIMIT",
+            "each engine would keep another history; use TIMESTAMP(6) columns, and partitions by INTERVAL");
     private static final Refusal ORACLE = new Refusal(
             "this ALTER TABLE under sql_mode=ORACLE",
             "other nodes would compute other values for existing rows; send it under another sql_mode");
@@ -69,7 +74,8 @@ final class TextRewriter {
         if (sql.startsWith(ExactAlter.BEGINNING)) {
             return sql;
         }
-        String named = RoleGrants.withNames(dynamicSql(sql, prepared), backslashEscapes, this::literal);
+        String named = Grants.withNames(
+                Grants.oneByOne(dynamicSql(sql, prepared), backslashEscapes), backslashEscapes, this::literal);
         String text = session.differs(DefinitionSetting.OLD_MODE) && !mentions(sql, DefinitionSetting.OLD_MODE)
                 ? DefinitionText.withUtf8As(utf8(), named, backslashEscapes)
                 : named;
@@ -115,6 +121,9 @@ final class TextRewriter {
             String text, Definition definition, Placement placement, Set<DefinitionSetting> mentioned) {
         if (!definition.renames().isEmpty()) {
             return renaming(definition.renames(), text.substring(definition.begin(), definition.end()), placement);
+        }
+        if (LOCAL_HISTORY.matcher(definition.code()).find()) {
+            refusal = Optional.of(VERSIONING);
         }
         String own = text.substring(definition.head(), definition.end());
         List<String> neutral = neutral(definition, placement, mentioned);
@@ -181,13 +190,12 @@ final class TextRewriter {
                 .map(rename -> "ALTER TABLE " + rename.from() + " RENAME TO " + rename.to())
                 .collect(Collectors.joining("; "));
         if (placement != Placement.FIRST && session.holds(Fact.SINCE_11_2)) {
-            String temporary = renames.stream()
-                    .map(rename -> TableFacts.of(rename.database(), rename.name(), backslashEscapes)
-                            .isTemporary())
-                    .collect(Collectors.joining(" OR "));
-            return DefinitionText.onlyIf("NOT (" + temporary + ")", text, oneByOne);
+            return DefinitionText.onlyIf("NOT " + TableFacts.anyTemporary(renames, backslashEscapes), text, oneByOne);
         }
-        if (renames.stream().noneMatch(Rename::temporary)) {
+        boolean temporary = session.holds(Fact.SINCE_11_2)
+                ? session.holds(Fact.RENAMES_TEMPORARY)
+                : renames.stream().anyMatch(Rename::temporary);
+        if (!temporary) {
             return text;
         }
         return renames.size() == 1 ? oneByOne : "IF TRUE THEN " + oneByOne + "; END IF";

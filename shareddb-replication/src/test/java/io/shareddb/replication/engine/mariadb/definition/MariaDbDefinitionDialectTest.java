@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.DefinitionDialect.Rewriting;
 import io.shareddb.replication.engine.mariadb.MariaDbFamily;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What {@code DefinitionIT} shows on engines is not repeated here. */
 class MariaDbDefinitionDialectTest {
     /** {@code utf8} is {@code utf8mb3}, no key orders the rows, no setting differs. */
-    private static final String USUAL = "3-";
+    private static final String USUAL = "";
 
     private static final DefinitionDialect DIALECT = new MariaDbFamily().definitions();
 
@@ -26,7 +28,8 @@ class MariaDbDefinitionDialectTest {
                 "ALTER TABLE t ADD c INT NOT NULL DEFAULT 0 AFTER b, ADD INDEX (c), ENGINE=InnoDB AUTO_INCREMENT=5",
                 "ALTER TABLE t ADD c DATETIME DEFAULT CURRENT_TIMESTAMP ON UPDATE CURRENT_TIMESTAMP",
                 "ALTER TABLE t ADD c VARCHAR(9) DEFAULT 'UUID()' COMMENT '@v; rand()'",
-                "ALTER TABLE t ADD c DOUBLE DEFAULT (RAND(5))",
+                "GRANT CREATE USER, ALTER ON *.* TO a WITH GRANT OPTION",
+                "CREATE PROCEDURE p() SHOW CREATE TABLE utf8",
                 "ALTER TABLE t ALTER c SET DEFAULT (UUID()), MODIFY d CHAR(36) DEFAULT (UUID())",
                 "CREATE TABLE t (c CHAR(36) DEFAULT (UUID()), id INT AUTO_INCREMENT PRIMARY KEY)",
                 "RENAME TABLE a TO b, c TO d",
@@ -45,13 +48,13 @@ class MariaDbDefinitionDialectTest {
     @Test
     void rowsThatAKeyOrdersAreNumberedByTheStatementItself() {
         String sql = "ALTER TABLE t MODIFY id INT AUTO_INCREMENT";
-        assertThat(rewrite(sql, "3k").sql()).isEqualTo(sql);
+        assertThat(rewrite(sql, "ORDERED").sql()).isEqualTo(sql);
         assertThat(rewrite(sql, USUAL).sql()).contains("EXCHANGE PARTITION");
     }
 
     @Test
     void settingsThatTheBinlogLacksAreThoseOfAppliers() {
-        assertThat(rewrite("ALTER TABLE t ADD c INT; CREATE INDEX i ON t (c)", "3-default_week_format=DEFAULT")
+        assertThat(rewrite("ALTER TABLE t ADD c INT; CREATE INDEX i ON t (c)", "DEFAULT_WEEK_FORMAT")
                         .sql())
                 .isEqualTo("SET STATEMENT default_week_format=DEFAULT FOR ALTER TABLE t ADD c INT;"
                         + " SET STATEMENT default_week_format=DEFAULT FOR CREATE INDEX i ON t (c)");
@@ -59,9 +62,11 @@ class MariaDbDefinitionDialectTest {
 
     @Test
     void utf8IsSpeltOutWhereItMeansAnother() {
-        assertThat(rewrite("CREATE TABLE utf8 (a CHAR(9) CHARACTER SET utf8 COLLATE 'utf8_bin') CHARSET=utf8mb3", "4-")
+        assertThat(rewrite(
+                                "CREATE TABLE utf8 (a CHAR(9) CHARACTER SET utf8 COLLATE 'utf8_bin') CHARSET=utf8mb3",
+                                "OLD_MODE,UTF8_IS_UTF8MB4")
                         .sql())
-                .isEqualTo("CREATE TABLE utf8 (a CHAR(9) CHARACTER SET utf8mb4 COLLATE 'utf8mb4_bin') CHARSET=utf8mb3");
+                .endsWith("CREATE TABLE utf8 (a CHAR(9) CHARACTER SET utf8mb4 COLLATE 'utf8mb4_bin') CHARSET=utf8mb3");
     }
 
     @Test
@@ -73,10 +78,10 @@ class MariaDbDefinitionDialectTest {
     void preparedTextIsReplacedToo() {
         assertThat(rewrite("PREPARE s FROM 'RENAME TABLE own TO b'", USUAL).sql())
                 .isEqualTo("PREPARE s FROM 'ALTER TABLE own RENAME TO b'");
-        assertThat(rewrite("EXECUTE IMMEDIATE @sql", USUAL + "\nRENAME TABLE own TO b")
+        assertThat(rewrite("EXECUTE IMMEDIATE @sql", preparing("RENAME TABLE own TO b"))
                         .sql())
                 .isEqualTo("EXECUTE IMMEDIATE 'ALTER TABLE own RENAME TO b'");
-        assertThat(rewrite("PREPARE s FROM @sql", USUAL + "\nSELECT 1").sql()).isEqualTo("PREPARE s FROM @sql");
+        assertThat(rewrite("PREPARE s FROM @sql", preparing("SELECT 1")).sql()).isEqualTo("PREPARE s FROM @sql");
     }
 
     @ParameterizedTest
@@ -89,8 +94,37 @@ class MariaDbDefinitionDialectTest {
                 "IF @a THEN ALTER TABLE t ADD c CHAR(36) DEFAULT (UUID()); END IF",
                 "CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO BEGIN ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY; END"
             })
+    void nestedStatementsAreReplacedOnce(String sql) {
+        String once = rewrite(sql, USUAL).sql();
+
+        assertThat(once).contains(ExactAlter.BEGINNING);
+        assertThat(rewrite(once, USUAL)).isEqualTo(Rewriting.to(once));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE PROCEDURE p() RENAME TABLE a TO b, c TO a",
+                "CREATE PROCEDURE p() CREATE FULLTEXT INDEX f ON t (s)",
+                "CREATE PROCEDURE p() CREATE TABLE t (s TEXT) CHARSET utf8",
+                "CREATE PROCEDURE p() GRANT r TO a, CURRENT_USER"
+            })
+    void dumpsOfRoutinesAreLoadedAsTheyAre(String sql) {
+        String once = rewrite(sql, "SINCE_11_2").sql();
+
+        assertThat(once).isNotEqualTo(sql);
+        assertThat(rewrite(once, "SINCE_11_2")).isEqualTo(Rewriting.to(once));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ALTER TABLE t FORCE, LOCK=NONE",
+                "ALTER TABLE t PARTITION BY SYSTEM_TIME LIMIT 5 AUTO",
+                "CREATE TABLE t (s BIGINT UNSIGNED AS ROW START)"
+            })
     void whatCannotBeReplacedIsRefused(String sql) {
-        assertThat(rewrite(sql, USUAL).refusal()).isPresent();
+        assertThat(rewrite(sql, "SINCE_11_2,PARTITIONED").refusal()).isPresent();
     }
 
     @ParameterizedTest
@@ -112,5 +146,9 @@ class MariaDbDefinitionDialectTest {
         assertThat(rewrite("PREPARE s FROM 'DO 1'; RENAME TABLE own TO b", USUAL)
                         .sql())
                 .isEqualTo("PREPARE s FROM 'DO 1'; ALTER TABLE own RENAME TO b");
+    }
+
+    private static String preparing(String text) {
+        return USUAL + " " + HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8)) + " utf8mb4";
     }
 }

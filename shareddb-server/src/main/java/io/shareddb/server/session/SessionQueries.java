@@ -1,0 +1,95 @@
+package io.shareddb.server.session;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.protocol.capability.Capability;
+import io.shareddb.server.routing.ClientCharset;
+import io.shareddb.server.routing.KillStatement;
+import io.shareddb.server.routing.ProxyStatement;
+import io.shareddb.server.routing.SessionReferences;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Statements about sessions, which engines would answer for their own connections: the cluster's answers are put into
+ * their text. Texts have one character for each byte. Event loop only.
+ */
+final class SessionQueries {
+    private final ProxySession session;
+    private final KillHandler kills;
+
+    /**
+     * How a statement is prepared.
+     *
+     * @param sql for the engine
+     * @param template to be looked at again at each execution; empty if that is not needed
+     */
+    record Preparation(String sql, String template) {}
+
+    SessionQueries(ProxySession session, KillHandler kills) {
+        this.session = session;
+        this.kills = kills;
+    }
+
+    /** Cheap. Another node has seen to its own clients. */
+    boolean mayConcern(String text) {
+        return !session.isPeer() && SessionReferences.mayBeIn(text);
+    }
+
+    /** Completes, on the event loop, with what is executed in place of {@code text}. */
+    CompletionStage<String> resolve(String text) {
+        String sql = withOwnId(text);
+        boolean several = session.capabilities().has(Capability.MULTI_STATEMENTS);
+        List<SessionReferences.Kill> among = several ? SessionReferences.kills(sql, escapes()) : List.of();
+        CompletionStage<String> resolved = CompletableFuture.completedFuture(sql);
+        if (!among.isEmpty() && KillStatement.parse(sql).isEmpty()) {
+            resolved = kills.killAmong(sql, among);
+        } else if (SessionReferences.readsProcessList(sql, escapes())) {
+            resolved = new ProcessList(session, text).all().thenApply(entries -> withProcessList(sql, entries));
+        }
+        return resolved.thenApply(ClientCharset::unmarkTrailingBytes);
+    }
+
+    Preparation prepare(String text) {
+        if (!mayConcern(text)) {
+            return new Preparation(text, "");
+        }
+        String sql = ProxyStatement.parse(text).orElse(null) instanceof ProxyStatement.ShowProcessList show
+                ? ProcessList.query(show.full(), session.context().engine().isMariaDb())
+                : withOwnId(text);
+        String standIn = KillStatement.Computed.parse(sql)
+                .map(kill -> "DO " + kill.id())
+                .orElseGet(() -> withProcessList(sql, List.of()));
+        return new Preparation(ClientCharset.unmarkTrailingBytes(standIn), standIn.equals(sql) ? "" : sql);
+    }
+
+    /** Begins {@code request}, which executes {@code prepared} with its template, and which this method owns. */
+    void execute(PreparedStatement prepared, Request request, ByteBuf packet) {
+        Optional<KillStatement.Computed> kill = KillStatement.Computed.parse(prepared.template());
+        if (kill.isPresent()) {
+            String id = kill.get().id().replace("?", Long.toString(prepared.onlyParameter(packet)));
+            request.release();
+            kills.kill(new KillStatement.Computed(id, kill.get().queryOnly()));
+            return;
+        }
+        new ProcessList(session, prepared.template()).all().thenAccept(entries -> {
+            prepared.redefine(ClientCharset.unmarkTrailingBytes(withProcessList(prepared.template(), entries)));
+            session.links().open().forEach(backend -> backend.uninstall(prepared.id()));
+            session.start(request);
+        });
+    }
+
+    private String withOwnId(String text) {
+        return SessionReferences.withConnectionId(
+                session.state().charset().markTrailingBytes(text), escapes(), session.id());
+    }
+
+    private String withProcessList(String sql, List<ProcessEntry> entries) {
+        return SessionReferences.withProcessList(sql, escapes(), ProcessList.table(entries));
+    }
+
+    private boolean escapes() {
+        return session.state().backslashEscapes();
+    }
+}
