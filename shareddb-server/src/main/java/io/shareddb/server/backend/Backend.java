@@ -163,7 +163,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
     }
 
     /** Nothing is under way, and all that was written is sent. */
-    boolean isIdle() {
+    public boolean isIdle() {
         return response == null && !closed && channel.isActive() && channel.isWritable();
     }
 

@@ -48,6 +48,7 @@ public final class InternalQuery implements ResponseStream.Sink {
     private boolean rows;
     private boolean number;
     private long statementId;
+    private ServerStatus status = ServerStatus.AUTOCOMMIT;
     private @Nullable List<TextRow> table; // where all rows are wanted
 
     /**
@@ -57,10 +58,12 @@ public final class InternalQuery implements ResponseStream.Sink {
      * @param value of the one column of the one row, if there was one and it is not NULL
      * @param number the column is one of numbers
      * @param statementId of what was prepared; else 0
+     * @param status of the session afterwards; means nothing after an error
      */
-    public record Answer(Optional<ErrPacket> error, Optional<String> value, boolean number, long statementId) {
+    public record Answer(
+            Optional<ErrPacket> error, Optional<String> value, boolean number, long statementId, ServerStatus status) {
         static Answer of(ErrPacket error) {
-            return new Answer(Optional.of(error), Optional.empty(), false, 0);
+            return new Answer(Optional.of(error), Optional.empty(), false, 0, ServerStatus.AUTOCOMMIT);
         }
 
         /** There is none, and the connection is gone. */
@@ -109,6 +112,12 @@ public final class InternalQuery implements ResponseStream.Sink {
     /** {@code COM_RESET_CONNECTION} on {@code backend}, which is idle. */
     static CompletionStage<Answer> reset(Backend backend) {
         ByteBuf packet = packet(backend.channel().alloc(), CommandCode.RESET_CONNECTION, NOTHING, NOTHING);
+        return run(backend, packet, ResponseStream.Form.RESULTS);
+    }
+
+    /** {@code COM_PING} on {@code backend}, which is idle. The session keeps its warnings. */
+    public static CompletionStage<Answer> ping(Backend backend) {
+        ByteBuf packet = packet(backend.channel().alloc(), CommandCode.PING, NOTHING, NOTHING);
         return run(backend, packet, ResponseStream.Form.RESULTS);
     }
 
@@ -167,6 +176,7 @@ public final class InternalQuery implements ResponseStream.Sink {
     @Override
     public boolean result(OkPacket ok) {
         rows = ok.endOfRows();
+        status = ok.status();
         backend.heard(ok.changes());
         return true;
     }
@@ -200,7 +210,7 @@ public final class InternalQuery implements ResponseStream.Sink {
         } finally {
             packets.release();
         }
-        answer.complete(new Answer(Optional.empty(), value, number, statementId));
+        answer.complete(new Answer(Optional.empty(), value, number, statementId, status));
     }
 
     @Override

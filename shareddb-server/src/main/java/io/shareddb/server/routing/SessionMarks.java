@@ -30,13 +30,16 @@ final class SessionMarks {
             }
             boolean called = i + 2 < tokens.size() && tokens.get(i + 1).isSymbol("(");
             if ((called && OF_CONNECTION.contains(token.text()))
+                    || (token.isWord("NEXTVAL") && i > 0 && tokens.get(i - 1).isSymbol("."))
                     || (token.isWord("NEXT")
                             && i + 1 < tokens.size()
                             && tokens.get(i + 1).isWord("VALUE"))) {
                 marks.add(SessionPin.of(Reason.ROUTINE));
             }
             if (called && token.isWord("GET_LOCK")) {
-                marks.add(new SessionPin(Reason.NAMED_LOCK, literal(tokens.get(i + 2))));
+                marks.add(new SessionPin(
+                        Reason.NAMED_LOCK,
+                        i + 3 < tokens.size() && tokens.get(i + 3).isSymbol(",") ? literal(tokens.get(i + 2)) : ""));
             }
             if (called && token.isWord("LAST_INSERT_ID") && !tokens.get(i + 2).isSymbol(")")) {
                 marks.add(SessionPin.of(Reason.INSERT_ID));

@@ -149,6 +149,19 @@ public final class SessionReferences {
         return begins && (next.isSymbol(",") || next.isSymbol(";") || next.isWord("FROM"));
     }
 
+    /** Names the database of the table, for a session whose default database that is. */
+    public static String withQualifiedProcessList(String sql, boolean backslashEscapes) {
+        Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
+        StringBuilder text = new StringBuilder(sql);
+        for (int i = all.list().size() - 1; i > 0; i--) {
+            Token before = all.list().get(i - 1);
+            if (isNamed(all.list().get(i), PROCESSLIST) && (before.isWord("FROM") || before.isWord("JOIN"))) {
+                text.insert(all.starts().get(i), " information_schema.");
+            }
+        }
+        return text.toString();
+    }
+
     /** Whether {@code sql} reads the table. */
     public static boolean readsProcessList(String sql, boolean backslashEscapes) {
         return !withProcessList(sql, backslashEscapes, "").equals(sql);

@@ -64,7 +64,12 @@ final class SetRules {
         if (session && rest.size() > 1 && rest.get(1).isWord("TRANSACTION")) {
             boolean access = rest.stream().anyMatch(token -> token.isWord("READ") || token.isWord("WRITE"))
                     && rest.stream().anyMatch(token -> token.isWord("ONLY") || token.isWord("WRITE"));
-            return Statement.of(Kind.SET, access ? Target.LEADER : Target.ANY).about(access ? "TX ACCESS" : "TX");
+            boolean both = rest.stream().anyMatch(token -> token.isSymbol(","));
+            return Statement.of(Kind.SET, access ? Target.LEADER : Target.ANY)
+                    .about(both ? "TX,TX ACCESS" : access ? "TX ACCESS" : "TX");
+        }
+        if (rest.size() > 1 && rest.get(0).isWord("GLOBAL") && rest.get(1).isWord("TRANSACTION")) {
+            return Statement.of(Kind.OTHER, Target.LEADER).about(Statement.GLOBALS);
         }
         if (rest.isEmpty() || rest.get(0).isWord("TRANSACTION")) {
             return Statement.of(Kind.OTHER, Target.LEADER).leaving(SessionPin.Reason.NEXT_TRANSACTION);

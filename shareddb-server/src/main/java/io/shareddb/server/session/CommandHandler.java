@@ -17,6 +17,8 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.replication.engine.StatementPolicy;
 import io.shareddb.replication.engine.parser.DefinitionText;
 import io.shareddb.server.backend.Backend;
+import io.shareddb.server.backend.ConnectionRole;
+import io.shareddb.server.backend.InternalQuery;
 import io.shareddb.server.cluster.LocalEngine;
 import io.shareddb.server.error.ProxyErrors;
 import io.shareddb.server.routing.BinlogStatement;
@@ -123,7 +125,7 @@ final class CommandHandler implements CommandStream.Sink {
             }
             case CommandCode.PING -> {
                 packet.release();
-                session.reply(OkPacket.of(session.state().lastStatus()));
+                ping();
             }
             case CommandCode.RESET_CONNECTION -> {
                 packet.release();
@@ -144,6 +146,17 @@ final class CommandHandler implements CommandStream.Sink {
                 session.reply(
                         refused == null ? ProxyErrors.unknownCommand(command) : ProxyErrors.refusedCommand(refused));
             }
+        }
+    }
+
+    /** A connection that the session cannot do without must not reach its {@code wait_timeout} either. */
+    private void ping() {
+        Runnable answer = () -> session.reply(OkPacket.of(session.state().lastStatus()));
+        Backend writer = session.links().at(ConnectionRole.WRITER);
+        if (writer == null || !session.state().tied() || !writer.isIdle()) {
+            answer.run();
+        } else {
+            InternalQuery.ping(writer).thenRun(answer);
         }
     }
 
@@ -361,11 +374,12 @@ final class CommandHandler implements CommandStream.Sink {
             return;
         }
         noteCursor(command, packet, HEADER_BYTES);
-        Request request = new Request(command, prepared.statement(), "", Form.EXECUTION, packet, false)
+        boolean bringsTypes = prepared.noteTypes(command, packet, HEADER_BYTES);
+        Request request = new Request(command, prepared.statementFor(packet), "", Form.EXECUTION, packet, false)
                 .about(prepared)
                 .countedBy(session.recorder().counter(prepared))
                 .with(prepared.hint())
-                .bringingTypes(prepared.noteTypes(command, packet, HEADER_BYTES));
+                .bringingTypes(bringsTypes);
         Backend bound = prepared.longDataAt();
         if (bound == null && !prepared.template().isEmpty()) {
             sessions.execute(prepared, request, packet);

@@ -189,8 +189,7 @@ final class InFlightCommand implements ResponseStream.Sink {
             }
         }
         if (seq > 0) {
-            session.state().seen(seq);
-            session.context().progress().seen(seq);
+            session.seen(seq);
         }
         Statement statement = request.statement();
         records = backend.route().local()
@@ -429,6 +428,8 @@ final class InFlightCommand implements ResponseStream.Sink {
         }
         if (untouched && error.number() == ProxyErrors.SYNTAX) {
             session.state().unmark();
+        } else if (untouched && !request.statement().callsRoutine()) {
+            session.state().unmarkTables();
         }
         if ("40001".equals(error.sqlState()) && backend.route().link() == ConnectionRole.WRITER) {
             session.state().transactionEnded();

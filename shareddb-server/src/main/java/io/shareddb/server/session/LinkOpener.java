@@ -240,6 +240,8 @@ final class LinkOpener {
         backend.close();
         if (ProxyErrors.isPasswordExpired(error)) {
             listener.refused(ProxyErrors.passwordExpired());
+        } else if (backend.route().link() == ConnectionRole.READER) { // its init_connect may write
+            listener.notOpened(ConnectionRole.READER, backend.channel().remoteAddress(), new SqlException(error));
         } else {
             log.warn("engine refuses a session what the proxy needs: {}", error.message());
             listener.refused(error);

@@ -11,11 +11,13 @@ import io.shareddb.protocol.wire.Packets;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.routing.ReadHint;
 import io.shareddb.server.routing.Statement;
+import io.shareddb.server.routing.StatementClassifier;
 import io.shareddb.server.statistics.StatementCounter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,12 @@ public final class PreparedStatement {
     public static final int MAX_HELD_BYTES = 1 << 20;
 
     private static final int ID_OFFSET = Packets.HEADER_BYTES + 1;
+    private static final Pattern LOCK_BY_PARAMETER =
+            Pattern.compile("(?i)\\s*(SELECT|DO)\\s+(GET|RELEASE)_LOCK\\s*[(]\\s*[?]\\s*[,)]");
+    private static final Pattern PLAIN = Pattern.compile("[\\w .:/@#=+-]{1,192}");
+
     private final long id;
+    private final boolean namesLock;
     private final Statement statement;
     private byte @Nullable [] sql;
     private String template = "";
@@ -61,6 +68,7 @@ public final class PreparedStatement {
         this.database = database;
         this.parameters = parameters;
         this.attributes = attributes;
+        this.namesLock = LOCK_BY_PARAMETER.matcher(text()).lookingAt();
     }
 
     long id() {
@@ -97,25 +105,35 @@ public final class PreparedStatement {
         sql = text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** The only parameter of an execution, whose {@linkplain #noteTypes types are known}; 0 if it is no whole number. */
-    long onlyParameter(ByteBuf packet) {
+    /** What this execution does. The name of a lock may be its first parameter. */
+    Statement statementFor(ByteBuf packet) {
+        String name = namesLock ? firstParameter(packet) : "";
+        return name.isEmpty() ? statement : StatementClassifier.classify(text().replaceFirst("[?]", "'" + name + "'"));
+    }
+
+    /** Of an execution whose {@linkplain #noteTypes types are known}; empty unless it is a number or a plain name. */
+    String firstParameter(ByteBuf packet) {
         byte[] known = types;
         Optional<ExecutionLayout> layout =
                 ExecutionLayout.of(CommandCode.STMT_EXECUTE, packet, packet.readerIndex(), parameters, attributes);
-        if (known == null || layout.isEmpty()) {
-            return 0;
+        if (known == null || layout.isEmpty() || hasHeld() || longDataAt != null) {
+            return "";
         }
         try {
             ByteBuf value = packet.slice()
                     .skipBytes(Math.max(layout.get().end(), layout.get().types()));
-            return switch (known[0] & 0xff) {
-                case ColumnType.LONG -> value.readUnsignedIntLE();
-                case ColumnType.LONGLONG -> value.readLongLE();
-                case ColumnType.DOUBLE -> (long) value.readDoubleLE();
-                default -> Long.parseLong(Fields.readLengthEncodedString(value));
-            };
-        } catch (IndexOutOfBoundsException | NumberFormatException | MalformedPacketException e) {
-            return 0;
+            String text =
+                    switch (known[0] & 0xff) {
+                        case ColumnType.LONG -> Integer.toString(value.readIntLE());
+                        case ColumnType.LONGLONG -> Long.toString(value.readLongLE());
+                        case ColumnType.DOUBLE -> Long.toString((long) value.readDoubleLE());
+                        case ColumnType.VARCHAR, ColumnType.VAR_STRING, ColumnType.STRING ->
+                            Fields.readLengthEncodedString(value);
+                        default -> "";
+                    };
+            return PLAIN.matcher(text).matches() ? text : "";
+        } catch (IndexOutOfBoundsException | MalformedPacketException e) {
+            return "";
         }
     }
 

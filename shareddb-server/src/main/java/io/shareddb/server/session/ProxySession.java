@@ -92,6 +92,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     private boolean killed;
     private boolean dumping; // another thread writes the binlog to the client
     private boolean ending;
+    private boolean withholds; // an error, until it is known what its statement has left
     private boolean closed;
     private boolean answered; // the last command is, and the next one has not begun
     private int writerRound = -1;
@@ -375,7 +376,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        writer.flush();
+        flush();
     }
 
     @Override
@@ -534,7 +535,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     }
 
     void flush() {
-        writer.flush();
+        if (!withholds) {
+            writer.flush();
+        }
     }
 
     /** The local engine will not have it: the leader's turn. */
@@ -560,7 +563,22 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         if (request != null) {
             release(request);
         }
-        new SessionVariableTracker(this, done, this::finish).keep(done);
+        withholds = done.failed();
+        new SessionVariableTracker(this, done, this::settled).keep(done);
+    }
+
+    private void settled() {
+        if (withholds) {
+            withholds = false;
+            flush();
+        }
+        finish();
+    }
+
+    /** The client may know of the transaction {@code seq}, so reads on this node have to see it. */
+    void seen(long seq) {
+        state.seen(seq);
+        context.progress().seen(seq);
     }
 
     /** The command at hand is answered: on to the next one. */
@@ -712,7 +730,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
 
     @Override
     public void readComplete(Backend backend) {
-        writer.flush();
+        flush();
         InFlightCommand open = inFlight;
         if (open != null && open.backend() == backend && !channel.isWritable() && channel.isActive()) {
             backend.channel().config().setAutoRead(false);

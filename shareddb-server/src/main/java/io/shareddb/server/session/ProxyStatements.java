@@ -80,6 +80,12 @@ final class ProxyStatements {
             return true;
         }
         if (statement instanceof ProxyStatement.Select select) {
+            if (session.isPeer()
+                    && select.variable().equals(SEQ)
+                    && (session.state().stateLost() || session.state().transactionLost())) {
+                session.reply(ProxyErrors.notLeading()); // the status flags would hide that loss
+                return true;
+            }
             Optional<String> value = value(select.variable());
             value.ifPresent(found -> reply(TextResult.of(select.column(), found)));
             return value.isPresent();

@@ -68,7 +68,7 @@ final class SessionQueries {
     void execute(PreparedStatement prepared, Request request, ByteBuf packet) {
         Optional<KillStatement.Computed> kill = KillStatement.Computed.parse(prepared.template());
         if (kill.isPresent()) {
-            String id = kill.get().id().replace("?", Long.toString(prepared.onlyParameter(packet)));
+            String id = kill.get().id().replace("?", "'" + prepared.firstParameter(packet) + "'");
             request.release();
             kills.kill(new KillStatement.Computed(id, kill.get().queryOnly()));
             return;
@@ -81,8 +81,12 @@ final class SessionQueries {
     }
 
     private String withOwnId(String text) {
+        String sql = session.state().charset().markTrailingBytes(text);
+        boolean unqualified = session.state().journal().database().equalsIgnoreCase("information_schema");
         return SessionReferences.withConnectionId(
-                session.state().charset().markTrailingBytes(text), escapes(), session.id());
+                unqualified ? SessionReferences.withQualifiedProcessList(sql, escapes()) : sql,
+                escapes(),
+                session.id());
     }
 
     private String withProcessList(String sql, List<ProcessEntry> entries) {

@@ -225,6 +225,12 @@ final class SessionState {
         marks.removeAll(fresh);
     }
 
+    /** The statement that was marked last has failed, so it has neither made nor locked a table. */
+    void unmarkTables() {
+        marks.removeIf(mark -> fresh.contains(mark)
+                && (mark.reason() == Reason.TEMPORARY_TABLE || mark.reason() == Reason.TABLE_LOCK));
+    }
+
     /** {@code statement} has succeeded. Locks are not always given back: see {@link #locksAfter}. */
     void clear(Statement statement) {
         for (SessionPin cleared : statement.clears()) {

@@ -75,7 +75,39 @@ final class SessionVariableTracker {
         if (done.interrupted()) {
             cleanup.addAll(request.cleanup());
         }
-        settlePrograms(done);
+        if (done.failed()
+                && backend.route().link() == ConnectionRole.WRITER
+                && statement.mayCommit(true)
+                && (state.inTransaction() || statement.pins())) {
+            settleTransaction(done);
+        } else {
+            settlePrograms(done);
+        }
+    }
+
+    /**
+     * An error has no status flags. But a routine that fails may leave a transaction open, and a definition that fails has
+     * committed one. The leader's node also says how far reads have to see now.
+     */
+    private void settleTransaction(InFlightCommand done) {
+        if (!session.links().has(backend)) {
+            lost();
+            next();
+            return;
+        }
+        session.idleness().active(); // the connection must not be given back meanwhile
+        (backend.route().local()
+                        ? InternalQuery.ping(backend)
+                        : InternalQuery.run(backend, "SELECT @@" + InFlightCommand.SEQ))
+                .thenAccept(answer -> {
+                    if (answer.error().isPresent()) {
+                        lost();
+                    } else {
+                        state.answered(ConnectionRole.WRITER, answer.status());
+                        answer.value().map(Long::parseLong).ifPresent(session::seen);
+                    }
+                    settlePrograms(done);
+                });
     }
 
     private void settlePrograms(InFlightCommand done) {

@@ -183,6 +183,48 @@ class ClusterAccountsIT {
     }
 
     @Test
+    void theGlobalWaitTimeoutEndsIdleSessionsOnEveryNode() throws Exception {
+        try (Connection older = TestProxy.connect(cluster.leaderPort(), ROOT, "");
+                Statement statement = older.createStatement()) {
+            for (int port : cluster.ports()) {
+                statement.execute("SET GLOBAL wait_timeout = 2");
+                try (Connection idle = TestProxy.connect(port, ROOT, "")) {
+                    String listed = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE ID = "
+                            + ProxyEngine.value(idle, "SELECT CONNECTION_ID()");
+                    statement.execute("SET GLOBAL wait_timeout = DEFAULT");
+                    TestProxy.eventually(() -> ProxyEngine.value(older, listed).equals("0"));
+                }
+            }
+        }
+    }
+
+    @Test
+    void aSessionGoesOnWhenAnotherOneHasDroppedItsDatabase() throws Exception {
+        for (int port : cluster.ports()) {
+            execute(port, ROOT, "CREATE DATABASE IF NOT EXISTS passing");
+            try (Connection connection = TestProxy.connect(port, ROOT, "");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("USE passing");
+                execute(port, ROOT, "DROP DATABASE passing");
+                statement.execute("CREATE DATABASE passing");
+                statement.execute("CREATE TABLE t (n INT)");
+                statement.execute("DROP DATABASE passing");
+            }
+        }
+    }
+
+    @Test
+    void noNodeLooksLikeAReplica() throws Exception {
+        for (int port : cluster.ports()) {
+            try (Connection connection = TestProxy.connect(port, ROOT, "");
+                    Statement statement = connection.createStatement();
+                    var rows = statement.executeQuery("SHOW REPLICA STATUS")) {
+                assertThat(rows.next()).isFalse();
+            }
+        }
+    }
+
+    @Test
     void anAccountThatRequiresTlsLogsInWithItAndNotWithout() throws Exception {
         Credentials careful = new Credentials("careful", "careful");
         execute(

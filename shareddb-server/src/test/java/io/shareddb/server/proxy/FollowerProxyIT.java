@@ -3,6 +3,7 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mysql.cj.jdbc.JdbcConnection;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.protocol.capability.Capabilities;
@@ -23,6 +24,7 @@ import java.sql.Statement;
 import java.sql.Types;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -970,6 +972,64 @@ class FollowerProxyIT {
                             "another key"))
                     .hasMessageContaining("Access denied");
             assertThat(stranger.proxy.sessions()).isZero();
+        }
+    }
+
+    @Test
+    void aTransactionThatAFailedRoutineLeftOpenIsNotLostSilently() throws Exception {
+        leaderEngine.execute(
+                "CREATE PROCEDURE test.fails() BEGIN START TRANSACTION; INSERT INTO t (a) VALUES ('lost'); SIGNAL SQLSTATE '45000'; END");
+        long epoch = 1;
+        for (TestProxy node : List.of(follower, leader)) {
+            try (Connection connection = node.connect();
+                    Statement statement = connection.createStatement()) {
+                assertThatThrownBy(() -> statement.execute("CALL fails()")).isInstanceOf(SQLException.class);
+                leader.cluster.leaderless(true);
+                leader.cluster.leading(++epoch);
+
+                assertThatThrownBy(() -> statement.execute("COMMIT"))
+                        .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
+                                .isEqualTo(1213));
+            }
+        }
+    }
+
+    @Test
+    void aTransactionThatAFailedDefinitionCommittedIsNotReportedAsLost() throws Exception {
+        try (Connection connection = follower.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("BEGIN");
+            statement.execute("INSERT INTO t (a) VALUES ('kept')");
+            assertThatThrownBy(() -> statement.execute("DROP TABLE missing")).isInstanceOf(SQLException.class);
+            leader.cluster.leaderless(true);
+            leader.cluster.leading(2);
+
+            assertThat(ProxyEngine.value(connection, "SELECT a FROM t FOR UPDATE"))
+                    .isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void theLeaderIsToldTheFoundRowsOfALocalRead() throws Exception {
+        try (Connection connection = follower.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("SELECT SQL_CALC_FOUND_ROWS name FROM where_am_i, (SELECT 1 UNION SELECT 2) two LIMIT 1");
+            statement.execute("SET @n = FOUND_ROWS()");
+
+            assertThat(ProxyEngine.value(connection, "SELECT @n")).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void aLockThatAParameterNamesTiesTheSessionUntilItIsReleased() throws Exception {
+        try (Connection connection = follower.connect()) {
+            for (String call : List.of("GET_LOCK(?, 0)", "RELEASE_LOCK(?)")) {
+                try (var prepared = connection.unwrap(JdbcConnection.class).serverPrepareStatement("SELECT " + call)) {
+                    prepared.setString(1, "migration-1");
+                    prepared.execute();
+                }
+                assertThat(where(connection)).isEqualTo(call.startsWith("GET") ? "leader" : "follower");
+            }
         }
     }
 }

@@ -3,6 +3,7 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.mysql.cj.jdbc.JdbcConnection;
 import io.shareddb.replication.engine.Credentials;
@@ -13,6 +14,8 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -288,6 +291,61 @@ class KillIT {
         try (Connection connection = connect(second, ALICE)) {
             assertThat(refusal(connection, "KILL " + 0xfedc_ba98L)).isEqualTo(1094);
             assertThat(refusal(connection, "KILL 99999999")).isEqualTo(1094);
+        }
+    }
+
+    @Test
+    void theIdMayBeComputedOrAParameter() throws Exception {
+        try (Connection victim = connect(second, ALICE);
+                Connection killer = connect(third, ALICE);
+                var prepared = killer.unwrap(JdbcConnection.class).serverPrepareStatement("KILL QUERY ?")) {
+            CompletableFuture<String> first = sleeping(victim, false);
+            prepared.setLong(1, id(victim));
+            prepared.execute();
+            assertThat(first).succeedsWithin(Duration.ofSeconds(30));
+
+            CompletableFuture<String> again = sleeping(victim, false);
+            execute(killer, "SET @id = " + id(victim));
+            execute(killer, "KILL QUERY @id");
+            assertThat(again).succeedsWithin(Duration.ofSeconds(30));
+        }
+    }
+
+    @Test
+    void aPreparedProcessListIsReadAtEachExecution() throws Exception {
+        for (String sql : List.of("SHOW FULL PROCESSLIST", "SELECT * FROM information_schema.PROCESSLIST")) {
+            try (Connection asker = connect(third, ALICE);
+                    var prepared = asker.unwrap(JdbcConnection.class).serverPrepareStatement(sql);
+                    Connection later = connect(second, ALICE);
+                    var rows = prepared.executeQuery()) {
+                List<Long> ids = new ArrayList<>();
+                while (rows.next()) {
+                    ids.add(rows.getLong("id"));
+                }
+                assertThat(ids).contains(id(asker), id(later));
+            }
+        }
+    }
+
+    @Test
+    void anAlterTableThatIsKilledLeavesNeitherAColumnNorALock() throws Exception {
+        assumeTrue(engine.isMariaDb(), "MySQL refuses such a default");
+        engine.execute("CREATE TABLE test.slow (id INT PRIMARY KEY) SELECT seq AS id FROM test.seq_1_to_9999");
+        try (Connection victim = connect(second, ALICE);
+                Connection killer = connect(third, ALICE)) {
+            String alter = "ALTER TABLE slow ADD u CHAR(32) DEFAULT (MD5(REPEAT(UUID(), 100000)))";
+            CompletableFuture<Integer> error = CompletableFuture.supplyAsync(() -> refusal(victim, alter));
+            TestProxy.eventually(() -> engine.value(
+                            "SELECT COUNT(*) FROM information_schema.processlist WHERE info LIKE 'UPDATE slow%'")
+                    .equals("1"));
+            execute(killer, "KILL QUERY " + id(victim));
+
+            assertThat(error).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(1317);
+            assertThat(
+                            engine.value(
+                                    "SELECT GROUP_CONCAT(column_name) FROM information_schema.columns WHERE table_name = 'slow'"))
+                    .isEqualTo("id");
+            execute(killer, "DROP TABLE slow NOWAIT");
         }
     }
 }

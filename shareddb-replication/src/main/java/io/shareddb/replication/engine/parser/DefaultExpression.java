@@ -113,7 +113,7 @@ public record DefaultExpression(List<Part> parts) {
                     ? Source.RANDOM
                     : Source.ROW;
         }
-        return BY_ROW.contains(word) ? Source.ROW : Source.TEXT;
+        return BY_ROW.contains(word) || word.equals("DEFAULT") ? Source.ROW : Source.TEXT;
     }
 
     private static int endOfPart(StatementTokens tokens, int at, Source source) {

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 public enum DefinitionSetting {
     BLOCK_ENCRYPTION_MODE("\\bAES_(EN|DE)CRYPT\\b"),
+    /** Appliers check a new constraint whatever the event says. */
+    CHECK_CONSTRAINT_CHECKS,
     DEFAULT_REGEX_FLAGS("\\b(REGEXP|RLIKE)"),
     DEFAULT_WEEK_FORMAT("\\bWEEK\\s*([(](?![^(),]*,)|FROM\\b)"),
     DIV_PRECISION_INCREMENT("(?<![*])/(?![*])"),

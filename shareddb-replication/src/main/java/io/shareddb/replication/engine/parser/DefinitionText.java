@@ -210,8 +210,9 @@ public final class DefinitionText {
                     || tokens.is(before, "USING")
                     || (tokens.is(before, "SET")
                             && (tokens.is(before - 1, "CHARACTER") || tokens.is(before - 1, "CHAR")));
-            if (named && (name.equals("UTF8") || name.startsWith("UTF8_"))) {
-                int at = tokens.get(i).begin() + (tokens.get(i).kind() == SqlTokens.Kind.WORD ? 0 : 1);
+            boolean introducer = tokens.is(i, "_UTF8") && tokens.get(i + 1).kind() == SqlTokens.Kind.STRING;
+            if (introducer || (named && (name.equals("UTF8") || name.startsWith("UTF8_")))) {
+                int at = tokens.get(i).begin() + (tokens.get(i).kind() == SqlTokens.Kind.WORD && !introducer ? 0 : 1);
                 out.append(sql, from, at).append(charset);
                 from = at + "utf8".length();
             }

@@ -8,6 +8,7 @@ import io.shareddb.replication.engine.parser.NewColumn;
 import io.shareddb.replication.engine.sql.Quoting;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,6 +33,8 @@ final class ExactAlter {
     /** Without an index, followers search the whole table for each row of an {@code UPDATE}. */
     private static final int FEW_ROWS = 2_000;
 
+    private static final int ACCESS_DENIED = 1044;
+    private static final Pattern WITHOUT_COPY = Pattern.compile("(?i)ALGORITHM[ =]+(INSTANT|NOCOPY|INPLACE)");
     private static final String COMMIT = "COMMIT AND NO CHAIN NO RELEASE";
     private static final String UNLOCK = "UNLOCK TABLES";
     private static final String FILL_RECIPE = "Shared DB cannot compute this default for existing rows:"
@@ -65,6 +68,7 @@ final class ExactAlter {
     String text(String original) {
         block.statement(BEGINNING + " shareddb_counter BIGINT UNSIGNED");
         block.statement("DECLARE shareddb_list, shareddb_column LONGTEXT CHARSET utf8mb4");
+        block.statement("DECLARE shareddb_locked BOOL DEFAULT FALSE");
         for (NewColumn column : staged.all()) {
             block.statement("DECLARE " + isNew(column) + " BOOL DEFAULT "
                     + (column.unlessExists() ? "NOT " + hasColumn(column.unquoted()) : "TRUE"));
@@ -73,11 +77,10 @@ final class ExactAlter {
         block.open("IF " + table.isTemporary() + " OR NOT " + table.has("tables", "table_type<>'VIEW'") + " THEN");
         block.dynamic(ownSettings + original);
         block.open("ELSE");
-        block.when(
-                "NOT " + usesSequence(),
-                () -> block.dynamic("LOCK TABLES " + alter.table() + " WRITE " + alter.waiting()));
-        block.statement("SET shareddb_rows=" + table.isVersioned() + "+" + usesSequence()
-                + "+(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " LIMIT " + FEW_ROWS + ") few)");
+        block.when("NOT " + usesSequence(), this::lockIfPermitted);
+        block.statement("SET shareddb_rows=" + table.isVersioned()
+                + "+(NOT shareddb_locked)+(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " LIMIT " + FEW_ROWS
+                + ") few)");
         block.open("IF shareddb_rows=0 AND "
                 + staged.parts(Source.SESSION).findAny().isEmpty() + " THEN");
         block.dynamic(allSettings + original);
@@ -100,6 +103,18 @@ final class ExactAlter {
                 + "; END IF; IF " + table.has("columns", "column_name LIKE '" + prefix + "%'")
                 + " THEN EXECUTE IMMEDIATE "
                 + block.literal(altering(columns)) + "; END IF; END";
+    }
+
+    /** Without the lock, rows that others insert meanwhile get the invisible column's default. */
+    private void lockIfPermitted() {
+        block.statement("BEGIN DECLARE EXIT HANDLER FOR " + ACCESS_DENIED + " SET shareddb_locked=FALSE");
+        lock();
+        block.statement("END");
+    }
+
+    private void lock() {
+        block.dynamic("LOCK TABLES " + alter.table() + " WRITE " + alter.waiting());
+        block.statement("SET shareddb_locked=TRUE");
     }
 
     private void inSteps() {
@@ -141,6 +156,12 @@ final class ExactAlter {
     }
 
     private void fill() {
+        if (alter.items().stream()
+                .anyMatch(item -> WITHOUT_COPY.matcher(item.text()).matches())) {
+            block.statement(
+                    "SIGNAL SQLSTATE '0A000' SET MYSQL_ERRNO=1845, MESSAGE_TEXT='This default changes each row. Try ALGORITHM=COPY'");
+            return;
+        }
         List<NewColumn> columns = staged.byRow();
         String assignments = columns.stream()
                 .map(column -> "IF(" + isNew(column) + ","
@@ -153,6 +174,7 @@ final class ExactAlter {
     /** The table stays locked from here on: each engine would put new rows in an order of its own. */
     private void order() {
         block.when(usesSequence(), () -> block.refuse(ORDER_RECIPE));
+        block.when("NOT shareddb_locked", this::lock);
         sendRows(
                 () -> {
                     block.dynamic(altering("ADD " + orderColumn + " BIGINT INVISIBLE"));

@@ -6,20 +6,26 @@ import io.shareddb.replication.engine.parser.DefinitionText.Definition;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * What the session that is about to execute definitions has answered to {@link #question}.
  *
  * @param words the names of each {@link Fact} that holds, and of each {@link DefinitionSetting} that differs from its
- *     global value
+ *     global value; and the flags of the global {@code old_mode}, each behind a plus sign
  */
 record SessionFacts(Set<String> words) {
+    /** A regular expression for the modes of {@link Fact#HIDES_OPTIONS}. */
+    static final String HIDING_MODES = "'ANSI(?!_)|ORACLE|MSSQL|DB2|MAXDB|POSTGRESQL|MYSQL[0-9]+|NO_[A-Z]+_OPTIONS'";
+
     /** What may hold besides. */
     enum Fact {
         UTF8_IS_UTF8MB4,
         ORACLE,
         SINCE_11_2,
+        /** Its {@code sql_mode} hides options in {@code SHOW CREATE TABLE}. */
+        HIDES_OPTIONS,
         /** All engines number the rows alike in the table that the first statement alters. */
         ORDERED,
         /** The first statement renames a temporary table; not known before 11.2. */
@@ -37,6 +43,8 @@ record SessionFacts(Set<String> words) {
         Set<String> facts = new LinkedHashSet<>();
         facts.add(when("NOT FIND_IN_SET('UTF8_IS_UTF8MB3',@@old_mode)", Fact.UTF8_IS_UTF8MB4));
         facts.add(when("FIND_IN_SET('ORACLE',@@sql_mode)", Fact.ORACLE));
+        facts.add(when("@@sql_mode REGEXP " + HIDING_MODES, Fact.HIDES_OPTIONS));
+        facts.add("CONCAT('+',REPLACE(@@GLOBAL.old_mode,',','+'))");
         facts.add(when("0 /*M!110200 +1 */", Fact.SINCE_11_2));
         for (DefinitionSetting setting : DefinitionSetting.values()) {
             String differs = "NOT (" + setting.isGlobal() + ")";
@@ -66,6 +74,14 @@ record SessionFacts(Set<String> words) {
 
     private static boolean isRecent(DefinitionSetting setting) {
         return setting == DefinitionSetting.BLOCK_ENCRYPTION_MODE;
+    }
+
+    /** Each flag behind a comma. */
+    String globalOldMode() {
+        return words.stream()
+                .filter(word -> word.startsWith("+"))
+                .collect(Collectors.joining())
+                .replace('+', ',');
     }
 
     boolean holds(Fact fact) {

@@ -13,6 +13,7 @@ import io.shareddb.replication.engine.parser.Grants;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -35,7 +36,13 @@ final class TextRewriter {
      * Since 11.2 others may write while {@code ALTER TABLE} copies a table. Of a partitioned one, the copy keeps what
      * they roll back (seen with 11.4.5), which no other engine has. This makes them wait, as before 11.2.
      */
-    private static final String LOCKING_COPY = "old_mode=CONCAT(@@GLOBAL.old_mode,',LOCK_ALTER_TABLE_COPY')";
+    private static final String LOCKING_COPY = "LOCK_ALTER_TABLE_COPY";
+
+    /** The binlog has {@code CREATE TABLE … SELECT} as {@code SHOW CREATE TABLE} shows it to the session. */
+    private static final String SHOWS_OPTIONS =
+            "sql_mode=REGEXP_REPLACE(@@sql_mode," + SessionFacts.HIDING_MODES + ",',')";
+
+    private static final Pattern ON_PARTITIONS = Pattern.compile("(?i)^(?!.* PARTITION BY ).* PARTITION ");
 
     private static final Pattern ONLINE = Pattern.compile("(?i)^ALTER (IGNORE )?ONLINE | LOCK (= )?NONE\\b");
     private static final Pattern NEVER_COPIES = Pattern.compile("(?i) ALGORITHM (= )?(INPLACE|NOCOPY|INSTANT)\\b");
@@ -136,6 +143,9 @@ final class TextRewriter {
             return exact(new ExactAlter(definition, settings, backslashEscapes), own, definition, placement);
         }
         String spelled = DefinitionText.withUtf8As(utf8(), own, backslashEscapes);
+        if (definition.settings().toLowerCase(Locale.ROOT).contains("sql_mode") && !definition.copiesQuery()) {
+            return settings + "EXECUTE IMMEDIATE " + literal(spelled); // appliers parse it under that mode
+        }
         if (spelled.equals(own) || (placement == Placement.FIRST && !session.differs(DefinitionSetting.OLD_MODE))) {
             return settings + own;
         }
@@ -174,8 +184,16 @@ final class TextRewriter {
                 neutral.add(setting.variable() + "=DEFAULT");
             }
         }
-        if (definition.alter().isPresent() && session.holds(Fact.PARTITIONED) && session.holds(Fact.SINCE_11_2)) {
-            neutral.add(LOCKING_COPY);
+        if (definition.copiesQuery()
+                && session.holds(Fact.HIDES_OPTIONS)
+                && !definition.settings().toLowerCase(Locale.ROOT).contains("sql_mode")) {
+            neutral.add(SHOWS_OPTIONS);
+        }
+        if (definition.alter().isPresent()
+                && session.holds(Fact.PARTITIONED)
+                && !ON_PARTITIONS.matcher(definition.code()).find()
+                && session.holds(Fact.SINCE_11_2)) {
+            neutral.add("old_mode='" + LOCKING_COPY + session.globalOldMode() + "'");
             if (ONLINE.matcher(definition.code()).find()
                     && !NEVER_COPIES.matcher(definition.code()).find()) {
                 refusal = Optional.of(ONLINE_COPY);
@@ -208,7 +226,7 @@ final class TextRewriter {
 
     /** Whether {@code sql} may assign it, other than as this class does. */
     private static boolean mentions(String sql, DefinitionSetting setting) {
-        return Pattern.compile("(?i)" + setting.variable() + "`?\\s*:?=(?!DEFAULT|CONCAT[(]@@GLOBAL)")
+        return Pattern.compile("(?i)" + setting.variable() + "`?\\s*:?=(?!DEFAULT|'" + LOCKING_COPY + ")")
                 .matcher(sql)
                 .find();
     }
