@@ -17,9 +17,10 @@ import io.shareddb.server.accounts.EngineAccounts;
 import io.shareddb.server.cluster.ClusterAccess;
 import io.shareddb.server.cluster.CommitGate;
 import io.shareddb.server.cluster.CommittedHistory;
-import io.shareddb.server.cluster.EngineTimeouts;
 import io.shareddb.server.cluster.LocalEngine;
 import io.shareddb.server.cluster.NodeNumber;
+import io.shareddb.server.cluster.SessionDefaults;
+import io.shareddb.server.cluster.SessionDefaultsCache;
 import io.shareddb.server.history.NodeHistory;
 import io.shareddb.server.management.EngineMonitor;
 import io.shareddb.server.programs.StoredPrograms;
@@ -45,7 +46,7 @@ final class ProxyView implements ClusterAccess, CommitGate {
     private final NodeId own;
     private final RestoreFence fence = new RestoreFence();
     private final StoredPrograms programs = new StoredPrograms(this::administration);
-    private final EngineTimeouts timeouts = new EngineTimeouts(this::administration);
+    private final SessionDefaultsCache defaults = new SessionDefaultsCache(this::administration);
     private final List<Consumer<RoleView>> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable ClusterMember member;
 
@@ -81,8 +82,8 @@ final class ProxyView implements ClusterAccess, CommitGate {
     }
 
     @Override
-    public Optional<Duration> waitTimeout(boolean interactive) {
-        return timeouts.of(interactive);
+    public SessionDefaults sessionDefaults() {
+        return defaults.get();
     }
 
     RestoreFence fence() {
@@ -110,7 +111,7 @@ final class ProxyView implements ClusterAccess, CommitGate {
         ClusterMember joined = member;
         return joined == null
                 ? CompletableFuture.failedFuture(new IllegalStateException("not a member yet"))
-                : joined.role().recordVariables().thenCompose(done -> timeouts.refresh());
+                : joined.role().recordVariables().thenCompose(done -> defaults.refresh());
     }
 
     @Override
@@ -120,7 +121,7 @@ final class ProxyView implements ClusterAccess, CommitGate {
                 ? CompletableFuture.completedFuture(null)
                 : joined.role()
                         .adoptVariables(joined.archive().committed().position(), limit)
-                        .thenCompose(done -> timeouts.refresh());
+                        .thenCompose(done -> defaults.refresh());
     }
 
     @Override

@@ -66,9 +66,9 @@ public interface ClusterAccess {
         return Optional.empty();
     }
 
-    /** As {@link EngineTimeouts#of}. */
-    default Optional<Duration> waitTimeout(boolean interactive) {
-        return Optional.empty();
+    /** For a session that begins now. */
+    default SessionDefaults sessionDefaults() {
+        return SessionDefaults.UNCHANGED;
     }
 
     /** Empty where nothing is ever restored. */

@@ -44,6 +44,9 @@ final class ReadRules {
             "PSEUDO_THREAD_ID",
             "RAND_SEED1",
             "RAND_SEED2",
+            // an ALTER DATABASE changes them on its own connection alone
+            "CHARACTER_SET_DATABASE",
+            "COLLATION_DATABASE",
             // what followers' engines are set to otherwise, and what names one engine
             "READ_ONLY",
             "SUPER_READ_ONLY",

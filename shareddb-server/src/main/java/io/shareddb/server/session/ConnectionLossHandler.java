@@ -30,7 +30,7 @@ final class ConnectionLossHandler {
             return true;
         }
         SessionState state = session.state();
-        if (state.stateLost()) {
+        if (state.stateLost() || (state.sequenceValuesLost() && InsertIdUse.namesSequenceValue(request))) {
             session.refuseAndClose(ProxyErrors.stateLost());
             return true;
         }

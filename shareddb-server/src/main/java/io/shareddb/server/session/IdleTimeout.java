@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.server.cluster.SessionDefaults;
 import io.shareddb.server.proxy.config.ProxyConfig;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,10 +40,10 @@ final class IdleTimeout {
     }
 
     /** The session begins, or begins anew. */
-    void startOver() {
-        global = session.isPeer()
-                ? Optional.empty()
-                : session.context().cluster().waitTimeout(session.capabilities().has(Capability.INTERACTIVE));
+    void startOver(SessionDefaults defaults) {
+        boolean interactive = session.capabilities().has(Capability.INTERACTIVE);
+        global =
+                (interactive ? defaults.interactiveTimeout() : defaults.waitTimeout()).filter(any -> !session.isPeer());
         watch();
     }
 

@@ -5,12 +5,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Which commands use the session's {@code LAST_INSERT_ID()}. Stateless. */
+/** Which commands use the session's {@code LAST_INSERT_ID()}, or its like for sequences. Stateless. */
 final class InsertIdUse {
     private static final Pattern NAMES =
             Pattern.compile("last_insert_id|@@(?:session\\.|local\\.)?`?identity", Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern SEQUENCE_VALUE =
+            Pattern.compile("(?i)\\b(?:LASTVAL\\s*[(]|PREVIOUS\\s+VALUE\\s+FOR\\b|CURRVAL\\b)");
+
     private InsertIdUse() {}
+
+    /** Whether {@code request} asks for the value that a sequence gave the session last. */
+    static boolean namesSequenceValue(Request request) {
+        PreparedStatement prepared = request.prepared();
+        return SEQUENCE_VALUE
+                .matcher(prepared == null ? request.text() : prepared.text())
+                .find();
+    }
 
     /** Whether {@code request} names it. */
     static boolean isLikely(Request request) {

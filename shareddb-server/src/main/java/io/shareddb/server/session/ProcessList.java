@@ -3,6 +3,7 @@ package io.shareddb.server.session;
 import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
+import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.server.access.SessionLogin;
 import io.shareddb.server.cluster.LocalEngine;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +39,25 @@ final class ProcessList {
     /** Rows with the states of an engine's connections, and one with the id 0 if the account may see all. */
     private static final String STATES = "SELECT ID, STATE FROM information_schema.PROCESSLIST"
             + " UNION ALL SELECT 0, '' FROM information_schema.USER_PRIVILEGES WHERE PRIVILEGE_TYPE = 'PROCESS'"
-            + " AND GRANTEE = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')";
+            + " AND GRANTEE = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')"
+            + " UNION ALL SELECT 0, '' FROM information_schema.PROCESSLIST" // through a role
+            + " WHERE USER = '" + EngineAccess.OPERATOR + "'";
+
+    /** MariaDB's further columns. The proxy knows the first alone. */
+    private static final String MARIADB_COLUMNS = Stream.of(
+                    "STAGE TINYINT",
+                    "MAX_STAGE TINYINT",
+                    "PROGRESS DECIMAL(7,3)",
+                    "MEMORY_USED BIGINT",
+                    "MAX_MEMORY_USED BIGINT",
+                    "EXAMINED_ROWS BIGINT",
+                    "SENT_ROWS BIGINT",
+                    "QUERY_ID BIGINT")
+            .map(column -> ", " + column + " PATH '$[9]'")
+            .collect(Collectors.joining(
+                    "",
+                    ", TIME_MS DECIMAL(22,3) PATH '$[8]'",
+                    ", INFO_BINARY BLOB PATH '$[7]', TID BIGINT PATH '$[9]'"));
 
     private final ProxySession session;
     private final @Nullable String asked;
@@ -158,7 +178,7 @@ final class ProcessList {
     }
 
     /** A table with the same, for use in place of {@code information_schema.PROCESSLIST}. */
-    static String table(List<ProcessEntry> entries) {
+    static String table(List<ProcessEntry> entries, boolean mariaDb) {
         StringBuilder json = new StringBuilder("[");
         for (ProcessEntry entry : entries) {
             json.append(json.length() == 1 ? "[" : ",[").append(entry.id());
@@ -168,13 +188,13 @@ final class ProcessList {
             json.append(',').append(entry.millis() / 1000);
             appendText(json.append(','), entry.state());
             appendText(json.append(','), entry.info());
-            json.append(',').append(entry.millis()).append(']');
+            json.append(',').append(entry.millis()).append(",0]");
         }
         String bytes = HexFormat.of().formatHex(json.append(']').toString().getBytes(StandardCharsets.UTF_8));
         return "JSON_TABLE(CONVERT(X'" + bytes + "' USING utf8mb4), '$[*]' COLUMNS (ID BIGINT PATH '$[0]',"
                 + " USER VARCHAR(128) PATH '$[1]', HOST VARCHAR(261) PATH '$[2]', DB VARCHAR(64) PATH '$[3]',"
                 + " COMMAND VARCHAR(16) PATH '$[4]', TIME INT PATH '$[5]', STATE VARCHAR(64) PATH '$[6]',"
-                + " INFO LONGTEXT PATH '$[7]', TIME_MS DECIMAL(22,3) PATH '$[8]'))";
+                + " INFO LONGTEXT PATH '$[7]'" + (mariaDb ? MARIADB_COLUMNS : "") + "))";
     }
 
     private static void appendText(StringBuilder json, @Nullable String text) {

@@ -29,6 +29,7 @@ import io.shareddb.server.access.PeerCredentials;
 import io.shareddb.server.access.SessionLogin;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.backend.ConnectionRole;
+import io.shareddb.server.cluster.SessionDefaults;
 import io.shareddb.server.error.ProxyErrors;
 import io.shareddb.server.routing.ClientCharset;
 import io.shareddb.server.routing.Statement;
@@ -348,9 +349,12 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         endLinks(leavesNothing());
         dispatcher().startOver();
         origin.reset();
-        idleness.startOver();
+
         state.discard();
         state = new SessionState();
+        SessionDefaults defaults = context.cluster().sessionDefaults();
+        state.begin(defaults);
+        idleness.startOver(defaults);
         SessionLogin known = login;
         if (known != null) {
             state.charset(ClientCharset.ofCollation(known.collation()));

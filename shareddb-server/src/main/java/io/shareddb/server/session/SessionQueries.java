@@ -90,7 +90,10 @@ final class SessionQueries {
     }
 
     private String withProcessList(String sql, List<ProcessEntry> entries) {
-        return SessionReferences.withProcessList(sql, escapes(), ProcessList.table(entries));
+        return SessionReferences.withProcessList(
+                sql,
+                escapes(),
+                ProcessList.table(entries, session.context().engine().isMariaDb()));
     }
 
     private boolean escapes() {

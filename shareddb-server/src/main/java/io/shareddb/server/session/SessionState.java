@@ -3,6 +3,7 @@ package io.shareddb.server.session;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.server.backend.ConnectionRole;
+import io.shareddb.server.cluster.SessionDefaults;
 import io.shareddb.server.programs.ProgramState;
 import io.shareddb.server.proxy.config.ProxyMetrics;
 import io.shareddb.server.routing.ClientCharset;
@@ -35,6 +36,7 @@ final class SessionState {
     private boolean diagnosed;
     private boolean insertIdUnknown;
     private boolean insertIdLost;
+    private boolean sequenceValuesLost;
     private boolean transactionLost;
     private boolean stateLost;
     private @Nullable Consistency consistency;
@@ -46,6 +48,16 @@ final class SessionState {
     private @Nullable String appliedGtid;
     private @Nullable ConnectionRole lastLink;
     private boolean selectedLocally;
+
+    /** Drivers escape strings as the flags say, from the answer to their login on. */
+    void begin(SessionDefaults defaults) {
+        if (!defaults.backslashEscapes()) {
+            lastStatus = lastStatus.with(StatusFlag.NO_BACKSLASH_ESCAPES);
+        }
+        if (defaults.autoIsNull()) {
+            journal.addValue("sql_auto_is_null", Optional.of("1"), true);
+        }
+    }
 
     SessionSettings journal() {
         return journal;
@@ -173,6 +185,11 @@ final class SessionState {
         return insertIdLost;
     }
 
+    /** What {@code LASTVAL} tells may have gone with a connection, and nothing since can have used a sequence. */
+    boolean sequenceValuesLost() {
+        return sequenceValuesLost;
+    }
+
     /** What ties the session to the leader now, for people. */
     Set<String> ties() {
         Set<String> reasons = new TreeSet<>();
@@ -198,6 +215,7 @@ final class SessionState {
     /** Executing {@code statement} begins: it leaves its marks even if it fails half-way. */
     void mark(Statement statement, ProxyMetrics metrics) {
         fresh.clear();
+        sequenceValuesLost = sequenceValuesLost && !statement.changesRows() && !statement.callsRoutine();
         for (SessionPin mark : statement.leaves()) {
             if (mark.reason() == Reason.ROUTINE) {
                 unseen = true;
@@ -342,6 +360,7 @@ final class SessionState {
     void writerLost() {
         transactionLost |= inTransaction();
         stateLost |= irreplaceable();
+        sequenceValuesLost |= unseen;
         if (insertIdUnknown) {
             insertIdUnknown = false;
             insertIdLost = true;

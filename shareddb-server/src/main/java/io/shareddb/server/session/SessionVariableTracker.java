@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /**
@@ -80,6 +81,11 @@ final class SessionVariableTracker {
                 && statement.mayCommit(true)
                 && (state.inTransaction() || statement.pins())) {
             settleTransaction(done);
+        } else if (done.failed()
+                && !backend.route().local()
+                && statement.mayCommit(state.inTransaction())
+                && session.links().has(backend)) {
+            askLeaderForSeq().thenRun(() -> settlePrograms(done)); // tables without transactions keep what it wrote
         } else {
             settlePrograms(done);
         }
@@ -87,7 +93,7 @@ final class SessionVariableTracker {
 
     /**
      * An error has no status flags. But a routine that fails may leave a transaction open, and a definition that fails has
-     * committed one. The leader's node also says how far reads have to see now.
+     * committed one.
      */
     private void settleTransaction(InFlightCommand done) {
         if (!session.links().has(backend)) {
@@ -96,18 +102,23 @@ final class SessionVariableTracker {
             return;
         }
         session.idleness().active(); // the connection must not be given back meanwhile
-        (backend.route().local()
-                        ? InternalQuery.ping(backend)
-                        : InternalQuery.run(backend, "SELECT @@" + InFlightCommand.SEQ))
-                .thenAccept(answer -> {
-                    if (answer.error().isPresent()) {
-                        lost();
-                    } else {
-                        state.answered(ConnectionRole.WRITER, answer.status());
-                        answer.value().map(Long::parseLong).ifPresent(session::seen);
-                    }
-                    settlePrograms(done);
-                });
+        (backend.route().local() ? InternalQuery.ping(backend) : askLeaderForSeq()).thenAccept(answer -> {
+            if (answer.error().isPresent()) {
+                lost();
+            } else {
+                state.answered(ConnectionRole.WRITER, answer.status());
+            }
+            settlePrograms(done);
+        });
+    }
+
+    /** Reads have to see what a statement committed before it failed. */
+    private CompletionStage<InternalQuery.Answer> askLeaderForSeq() {
+        session.idleness().active();
+        return InternalQuery.run(backend, "SELECT @@" + InFlightCommand.SEQ).thenApply(answer -> {
+            answer.value().map(Long::parseLong).ifPresent(session::seen);
+            return answer;
+        });
     }
 
     private void settlePrograms(InFlightCommand done) {
@@ -236,7 +247,7 @@ final class SessionVariableTracker {
             next();
             return;
         }
-        InternalQuery.run(backend, "SELECT @@SESSION." + variable).thenAccept(answer -> {
+        InternalQuery.run(backend, "SELECT @@SESSION." + variable + " LIMIT 1").thenAccept(answer -> {
             if (answer.isLost()) {
                 lost();
             } else if (answer.error().filter(ProxyErrors::isNoSessionVariable).isPresent()) {

@@ -69,7 +69,7 @@ public record RefusalTable(
             "KILL",
             Set.of(ANYTHING),
             "ids are the cluster's, and an engine's own KILL can end a commit that waits for its majority;"
-                    + " send KILL [QUERY] and a number, alone");
+                    + " send KILL [QUERY] and an id, alone");
 
     /**
      * A system variable that is not set.
