@@ -334,6 +334,17 @@ class DefinitionIT {
                         rewriting(dialect, session, "CREATE PROCEDURE p() " + numbers)
                                 .sql());
                 assertThatThrownBy(() -> run(session, "CALL p()")).hasMessageContaining("Shared DB refuses numbering");
+                String changes = "ALTER TABLE t MODIFY v INT AUTO_INCREMENT PRIMARY KEY";
+                assertThat(rewriting(dialect, session, changes).refusal()).isEmpty();
+                run(session, "UPDATE t SET v = NULL");
+                assertThat(rewriting(dialect, session, changes).refusal()).isPresent();
+                run(session, "CREATE TABLE k (id SERIAL) SELECT 1 AS id", "CREATE TEMPORARY TABLE own SELECT * FROM t");
+                assertThat(rewriting(dialect, session, "ALTER TABLE k MODIFY id INT, ADD n SERIAL")
+                                .refusal())
+                        .isPresent();
+                assertThat(rewriting(dialect, session, "ALTER TABLE own ADD n SERIAL")
+                                .refusal())
+                        .isEmpty();
                 String week = "ALTER TABLE t ADD w INT DEFAULT (WEEK('2024-01-01'))";
                 assertThat(rewriting(dialect, session, week).refusal()).isEmpty();
                 run(session, "SET default_week_format = 3");

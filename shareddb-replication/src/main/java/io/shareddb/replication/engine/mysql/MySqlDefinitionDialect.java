@@ -3,6 +3,7 @@ package io.shareddb.replication.engine.mysql;
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.StatementPolicy.Refusal;
 import io.shareddb.replication.engine.parser.AlterTable;
+import io.shareddb.replication.engine.parser.DefaultExpression;
 import io.shareddb.replication.engine.parser.DefinitionSetting;
 import io.shareddb.replication.engine.parser.DefinitionText;
 import io.shareddb.replication.engine.parser.DefinitionText.Definition;
@@ -39,6 +40,12 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
     private static final Refusal UNORDERED = new Refusal(
             "numbering rows that have no key",
             "create a new table with the key, fill it by INSERT ... SELECT, rename it");
+    private static final Refusal COUNTER = new Refusal(
+            "moving AUTO_INCREMENT to a new column", "counters differ by node; add the option AUTO_INCREMENT=n");
+    private static final Refusal INSERT_ID =
+            new Refusal("this definition under insert_id", "send SET insert_id = 0 before it");
+    private static final Refusal OWN_ID =
+            new Refusal("CONNECTION_ID() for existing rows", "add the column without it, then set the default");
 
     /** @param condition in SQL; engines would differ if it holds */
     private record Hazard(String condition, Refusal refusal) {}
@@ -109,14 +116,49 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
                                 "use SET GLOBAL, which reaches all nodes")));
             }
         }
-        definition.alter().filter(AlterTable::addsNumbers).ifPresent(alter -> {
-            hazards.add(new Hazard(
-                    "@@insert_id<>0",
-                    new Refusal("this definition under insert_id", "send SET insert_id = 0 before it")));
-            if (!contains(before, "(^|;)\\s*USE\\b|\\b(CREATE|RENAME)\\b[^;(]*" + Pattern.quote(alter.name()))) {
-                hazards.add(new Hazard(hasUnorderedRows(alter), UNORDERED)); // else the table cannot be looked at yet
+        definition.alter().ifPresent(alter -> {
+            if (alter.columns().stream()
+                    .flatMap(column -> column.value().parts().stream())
+                    .anyMatch(part -> part.source() == DefaultExpression.Source.SESSION
+                            && part.name().equals("CONNECTION_ID"))) {
+                hazards.add(new Hazard("TRUE", OWN_ID));
             }
+            alter.items().stream()
+                    .filter(AlterTable.Item::numbers)
+                    .forEach(item -> hazards.addAll(ofNumbering(alter, item, before)));
         });
+        return hazards;
+    }
+
+    private static List<Hazard> ofNumbering(AlterTable alter, AlterTable.Item item, CharSequence before) {
+        List<Hazard> hazards = new ArrayList<>(List.of(new Hazard("@@insert_id<>0", INSERT_ID)));
+        if (contains(before, "(^|;)\\s*USE\\b|\\b(CREATE|RENAME)\\b[^;(]*" + Pattern.quote(alter.name()))) {
+            return hazards; // the table cannot be looked at yet
+        }
+        boolean isNew = item.column().isPresent()
+                || contains(
+                        before,
+                        "\\b(ADD|CHANGE\\s+\\S+|COLUMN|COLUMN\\s+\\S+|TO)\\s+" + Pattern.quote(item.numbered())
+                                + "(?!\\w)");
+        String rows = "(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " s"
+                + (isNew ? "" : " WHERE IFNULL(s." + item.numbered() + ",0)=0") + " LIMIT 2) few)";
+        String ordered = has(alter, "tables", "s.engine='InnoDB'") + " AND "
+                + has(
+                        alter,
+                        "statistics",
+                        "s.non_unique=0 GROUP BY s.index_name HAVING MAX(s.index_name='PRIMARY')"
+                                + " OR SUM(s.nullable='YES' OR s.sub_part IS NOT NULL OR s.column_name IS NULL)=0");
+        hazards.add(
+                new Hazard(has(alter, "tables", "TRUE") + " AND NOT (" + ordered + ") AND " + rows + "=2", UNORDERED));
+        if (item.column().isPresent()
+                && before.isEmpty()
+                && alter.items().stream().noneMatch(other -> contains(other.text(), "AUTO_INCREMENT[ =]+\\d"))) {
+            boolean mayReplace = alter.items().stream().anyMatch(other -> contains(other.text(), "^(MODIFY|CHANGE)"));
+            hazards.add(new Hazard(
+                    mayReplace + " AND " + has(alter, "columns", "s.extra LIKE '%auto_increment%'") + " AND " + rows
+                            + ">0",
+                    COUNTER));
+        }
         return hazards;
     }
 
@@ -126,12 +168,11 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
                 .find();
     }
 
-    private static String hasUnorderedRows(AlterTable alter) {
-        return "NOT EXISTS (SELECT 1 FROM information_schema.statistics s WHERE s.table_schema="
-                + (alter.database().isEmpty() ? "DATABASE()" : literal(alter.database()))
-                + " AND s.table_name=" + literal(alter.name()) + " AND s.non_unique=0 GROUP BY s.index_name"
-                + " HAVING SUM(s.nullable='YES' OR s.sub_part IS NOT NULL OR s.column_name IS NULL)=0)"
-                + " AND (SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " LIMIT 2) few)=2";
+    /** {@code view} of {@code information_schema} has such a row about the table. It has none about temporary tables. */
+    private static String has(AlterTable alter, String view, String condition) {
+        return "EXISTS (SELECT 1 FROM information_schema." + view + " s WHERE s.table_schema="
+                + (alter.database().isEmpty() ? "DATABASE()" : literal(alter.database())) + " AND s.table_name="
+                + literal(alter.name()) + " AND " + condition + ")";
     }
 
     private static String literal(String text) {

@@ -38,10 +38,14 @@ public record AlterTable(
      * One change.
      *
      * @param text without comments
-     * @param numbers it adds or changes a column that numbers the rows
+     * @param numbered the column that it makes {@code AUTO_INCREMENT}, as it stands in the text; empty for none
      * @param column the one that it adds
      */
-    public record Item(String text, boolean numbers, Optional<NewColumn> column) {}
+    public record Item(String text, String numbered, Optional<NewColumn> column) {
+        public boolean numbers() {
+            return !numbered.isEmpty();
+        }
+    }
 
     public List<NewColumn> columns() {
         return items.stream().flatMap(item -> item.column().stream()).toList();
@@ -114,7 +118,8 @@ public record AlterTable(
                 items.replaceAll(item -> withDefault(item, tokens.get(name).text(), value));
             }
             boolean numbers = redefines && numbers(tokens, name + (tokens.is(from, "CHANGE") ? 2 : 1), to);
-            items.add(new Item(tokens.withoutComments(from, to), numbers, Optional.empty()));
+            items.add(new Item(
+                    tokens.withoutComments(from, to), numbers ? tokens.text(name, name + 1) : "", Optional.empty()));
         }
     }
 
@@ -122,18 +127,18 @@ public record AlterTable(
     private static Item withDefault(Item item, String name, DefaultExpression value) {
         return new Item(
                 item.text(),
-                item.numbers(),
+                item.numbered(),
                 item.column().map(column -> column.isCalled(name) ? column.withDefault(value) : column));
     }
 
     private static Item added(StatementTokens tokens, int from, int to, boolean conditional, boolean settings) {
         String text = tokens.withoutComments(from, to);
         if (NO_COLUMN.matcher(tokens.code(from, from + 2)).matches()) {
-            return new Item("ADD " + text, false, Optional.empty());
+            return new Item("ADD " + text, "", Optional.empty());
         }
         return new Item(
                 "ADD COLUMN " + (conditional ? "IF NOT EXISTS " : "") + text,
-                numbers(tokens, from + 1, to),
+                numbers(tokens, from + 1, to) ? tokens.text(from, from + 1) : "",
                 Optional.of(NewColumn.parse(tokens, from, to, conditional, settings)));
     }
 

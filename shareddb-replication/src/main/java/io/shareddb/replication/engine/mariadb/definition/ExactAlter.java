@@ -144,10 +144,11 @@ final class ExactAlter {
 
     private void stage(NewColumn column) {
         String name = staged.name(column);
-        String add = "ADD " + name + " " + column.type() + " INVISIBLE ";
+        String invisible = name + " " + column.type() + " INVISIBLE ";
+        String add = "ADD " + invisible;
         if (staged.byRow().contains(column)) {
             block.dynamic(altering(add + "NULL"));
-            block.dynamic(altering("ALTER " + name + " SET DEFAULT " + staged.expression(column)));
+            block.dynamic(altering("MODIFY " + invisible + "NULL DEFAULT " + staged.expression(column)));
             return;
         }
         block.assembled(
