@@ -14,6 +14,7 @@ import io.shareddb.replication.relay.ReaderRequest;
 import io.shareddb.server.access.Accounts;
 import io.shareddb.server.cluster.ClusterAccess;
 import io.shareddb.server.cluster.LocalEngine;
+import io.shareddb.server.session.state.BinlogSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;

@@ -8,6 +8,7 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.backend.ConnectionRole;
 import io.shareddb.server.error.ProxyErrors;
+import io.shareddb.server.session.state.PreparedStatement;
 import org.jspecify.annotations.Nullable;
 
 /**

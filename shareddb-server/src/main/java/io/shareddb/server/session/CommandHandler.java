@@ -35,6 +35,7 @@ import io.shareddb.server.routing.Statement.Target;
 import io.shareddb.server.routing.StatementClassifier;
 import io.shareddb.server.routing.StatementShapes;
 import io.shareddb.server.routing.TrackerChange;
+import io.shareddb.server.session.state.PreparedStatement;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -5,6 +5,8 @@ import io.shareddb.server.backend.ConnectionRole;
 import io.shareddb.server.error.ProxyErrors;
 import io.shareddb.server.proxy.config.ProxyMetrics;
 import io.shareddb.server.routing.Statement.Kind;
+import io.shareddb.server.session.state.SessionConnections;
+import io.shareddb.server.session.state.SessionState;
 
 /** What becomes of a session whose connection is gone, and what its client is told. Event loop only. */
 final class ConnectionLossHandler {

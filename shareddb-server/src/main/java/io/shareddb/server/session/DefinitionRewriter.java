@@ -15,6 +15,7 @@ import io.shareddb.server.error.ProxyErrors;
 import io.shareddb.server.routing.ClientCharset;
 import io.shareddb.server.routing.SessionPin;
 import io.shareddb.server.routing.Statement;
+import io.shareddb.server.session.state.SessionState;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -14,6 +14,9 @@ import io.shareddb.server.cluster.CommitResolution;
 import io.shareddb.server.error.ProxyErrors;
 import io.shareddb.server.programs.ProgramState;
 import io.shareddb.server.routing.Statement;
+import io.shareddb.server.session.state.PreparedStatement;
+import io.shareddb.server.session.state.SessionState;
+import io.shareddb.server.session.state.TrackedChanges;
 import io.shareddb.server.statistics.Execution;
 import io.shareddb.server.statistics.SlowStatement;
 import java.util.ArrayList;
@@ -30,8 +33,6 @@ import org.slf4j.LoggerFactory;
 /** A client's command that a backend is executing. Event loop only. */
 @SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
 final class InFlightCommand implements ResponseStream.Sink {
-    /** The session variable that tells how far the history was when a statement ended. */
-    static final String SEQ = "shareddb_seq";
 
     private static final Logger log = LoggerFactory.getLogger(InFlightCommand.class);
 
@@ -166,7 +167,7 @@ final class InFlightCommand implements ResponseStream.Sink {
             if (change instanceof SessionChange.SystemVariable variable) {
                 if (variable.name().equals("last_gtid") && !variable.value().isEmpty()) {
                     committed = variable.value();
-                } else if (variable.name().equals(SEQ)) {
+                } else if (variable.name().equals(TrackedChanges.SEQ)) {
                     seq = Long.parseLong(variable.value());
                 } else if (variable.name().equals(ProgramState.CHANGED)) {
                     session.state().programs().announced();
@@ -294,7 +295,7 @@ final class InFlightCommand implements ResponseStream.Sink {
             changes.add(new SessionChange.SystemVariable(ProgramState.CHANGED, "1"));
         }
         if (seq > 0) {
-            changes.add(new SessionChange.SystemVariable(SEQ, Long.toString(seq)));
+            changes.add(new SessionChange.SystemVariable(TrackedChanges.SEQ, Long.toString(seq)));
         }
         return Optional.of(new OkPacket(
                 ok.endOfRows(),

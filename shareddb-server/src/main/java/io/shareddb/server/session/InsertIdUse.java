@@ -1,6 +1,7 @@
 package io.shareddb.server.session;
 
 import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.server.session.state.PreparedStatement;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,8 @@ package io.shareddb.server.session;
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.server.backend.ConnectionRole;
 import io.shareddb.server.routing.Statement.Target;
+import io.shareddb.server.session.state.SessionConnections;
+import io.shareddb.server.session.state.SessionState;
 import org.jspecify.annotations.Nullable;
 
 /** Which of a session's connections may execute a command. Event loop only; changes nothing. */

@@ -15,6 +15,7 @@ import io.shareddb.server.backend.InternalQuery;
 import io.shareddb.server.cluster.CommittedHistory;
 import io.shareddb.server.cluster.LocalEngine;
 import io.shareddb.server.error.ProxyErrors;
+import io.shareddb.server.session.state.SessionConnections;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayDeque;

@@ -18,6 +18,7 @@ import io.shareddb.server.proxy.config.ProxyMetrics;
 import io.shareddb.server.routing.Consistency;
 import io.shareddb.server.routing.ProxyStatement;
 import io.shareddb.server.routing.SessionPin;
+import io.shareddb.server.session.state.SessionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

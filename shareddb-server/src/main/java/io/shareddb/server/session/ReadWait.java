@@ -10,6 +10,7 @@ import io.shareddb.server.cluster.CommittedHistory;
 import io.shareddb.server.cluster.LocalEngine;
 import io.shareddb.server.error.ProxyErrors;
 import io.shareddb.server.routing.Consistency;
+import io.shareddb.server.session.state.SessionState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -10,6 +10,7 @@ import io.shareddb.server.backend.InternalQuery;
 import io.shareddb.server.routing.ProxyStatement;
 import io.shareddb.server.routing.ReadHint;
 import io.shareddb.server.routing.Statement;
+import io.shareddb.server.session.state.PreparedStatement;
 import io.shareddb.server.statistics.StatementCounter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -6,6 +6,7 @@ import io.shareddb.server.routing.ClientCharset;
 import io.shareddb.server.routing.KillStatement;
 import io.shareddb.server.routing.ProxyStatement;
 import io.shareddb.server.routing.SessionReferences;
+import io.shareddb.server.session.state.PreparedStatement;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -9,6 +9,8 @@ import io.shareddb.server.programs.ProgramState;
 import io.shareddb.server.routing.Statement;
 import io.shareddb.server.routing.Statement.Kind;
 import io.shareddb.server.routing.Statement.Target;
+import io.shareddb.server.session.state.SessionState;
+import io.shareddb.server.session.state.TrackedChanges;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -115,7 +117,7 @@ final class SessionVariableTracker {
     /** Reads have to see what a statement committed before it failed. */
     private CompletionStage<InternalQuery.Answer> askLeaderForSeq() {
         session.idleness().active();
-        return InternalQuery.run(backend, "SELECT @@" + InFlightCommand.SEQ).thenApply(answer -> {
+        return InternalQuery.run(backend, "SELECT @@" + TrackedChanges.SEQ).thenApply(answer -> {
             answer.value().map(Long::parseLong).ifPresent(session::seen);
             return answer;
         });

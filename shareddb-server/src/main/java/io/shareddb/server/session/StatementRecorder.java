@@ -1,5 +1,6 @@
 package io.shareddb.server.session;
 
+import io.shareddb.server.session.state.PreparedStatement;
 import io.shareddb.server.statistics.Execution;
 import io.shareddb.server.statistics.SlowStatement;
 import io.shareddb.server.statistics.SlowStatements;

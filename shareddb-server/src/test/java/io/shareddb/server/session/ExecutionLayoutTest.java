@@ -14,6 +14,7 @@ import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.server.routing.Statement;
 import io.shareddb.server.routing.Statement.Kind;
 import io.shareddb.server.routing.Statement.Target;
+import io.shareddb.server.session.state.PreparedStatement;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

@@ -24,7 +24,7 @@ final class StagedColumns {
     /** Yields a literal for the value at {@code ?}. Strings are hexadecimal, whatever their character set. */
     private static final String AS_LITERAL = "CASE WHEN ? IS NULL THEN ' NULL '"
             + " WHEN CHARSET(?)=CHARSET(CONCAT(?)) THEN CONCAT(' CONVERT(X''',HEX(?),''' USING ',"
-+ "CONVERT(CHARSET(?) USING ascii),') ')"
+            + "CONVERT(CHARSET(?) USING ascii),') ')"
             + " WHEN ? LIKE '%:%' THEN CONCAT(' TIMESTAMP''',CONVERT(? USING ascii),''' ')"
             + " ELSE CONCAT(' ',CONVERT(? USING ascii),' ') END";
 

@@ -1,4 +1,4 @@
-package io.shareddb.server.session;
+package io.shareddb.server.session.state;
 
 import io.shareddb.server.backend.Backend;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An entry replaces the one before it that sets exactly the same variables. Each has a version; a connection is up
  * to date once it has executed everything up to {@link #version()} and has the same {@link Backend#database}.
  */
-final class SessionSettings {
+public final class SessionSettings {
     /** From here on it is {@link #isLong}: what one command more may add has room. */
     private static final int MANY_ENTRIES = 64;
 
@@ -49,10 +49,10 @@ final class SessionSettings {
      * @param sql the statement
      * @param leaderOnly about transactions, so not for a connection that must stay read-only
      */
-    record Entry(long version, String names, String sql, boolean leaderOnly) {}
+    public record Entry(long version, String names, String sql, boolean leaderOnly) {}
 
     /** Adds a statement that succeeded. */
-    void add(String names, String sql, boolean leaderOnly) {
+    public void add(String names, String sql, boolean leaderOnly) {
         entries.removeIf(entry -> entry.names().equals(names));
         if (entries.size() == MAX_ENTRIES) {
             overflowed = true;
@@ -75,7 +75,7 @@ final class SessionSettings {
      * @param value empty for NULL
      * @param number it must be written without quotes
      */
-    boolean addValue(String variable, Optional<String> value, boolean number) {
+    public boolean addValue(String variable, Optional<String> value, boolean number) {
         String text = value.orElse("");
         if (text.indexOf('\\') >= 0 || !WORD.matcher(variable).matches()) {
             return false;
@@ -97,7 +97,7 @@ final class SessionSettings {
     }
 
     /** What {@code SET wait_timeout} asks for; empty without. */
-    Optional<Duration> waitTimeout() {
+    public Optional<Duration> waitTimeout() {
         return Optional.ofNullable(waitTimeout);
     }
 
@@ -112,17 +112,17 @@ final class SessionSettings {
     }
 
     /** What a new connection to the leader has to execute first. */
-    Optional<String> first() {
+    public Optional<String> first() {
         return Optional.ofNullable(insertId).map(id -> "SET SESSION last_insert_id = " + id);
     }
 
     /** Notes the default database, empty for none. */
-    void database(String name) {
+    public void database(String name) {
         database = name;
     }
 
     /** Empty for none. */
-    String database() {
+    public String database() {
         return database;
     }
 
@@ -139,12 +139,12 @@ final class SessionSettings {
         return overflowed;
     }
 
-    long version() {
+    public long version() {
         return version;
     }
 
     /** What a connection that has executed everything up to {@code applied} lacks. */
-    List<Entry> after(long applied, boolean leader) {
+    public List<Entry> after(long applied, boolean leader) {
         if (applied == version) {
             return List.of();
         }

@@ -1,4 +1,4 @@
-package io.shareddb.server.session;
+package io.shareddb.server.session.state;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -71,15 +71,15 @@ public final class PreparedStatement {
         this.namesLock = LOCK_BY_PARAMETER.matcher(text()).lookingAt();
     }
 
-    long id() {
+    public long id() {
         return id;
     }
 
-    Statement statement() {
+    public Statement statement() {
         return statement;
     }
 
-    byte @Nullable [] sql() {
+    public byte @Nullable [] sql() {
         return sql;
     }
 
@@ -87,32 +87,32 @@ public final class PreparedStatement {
      * In which the names in its text are looked up, whatever the session's default is when it is executed; empty for
      * none.
      */
-    String database() {
+    public String database() {
         return database;
     }
 
     /** The client's text where the proxy has to look at each execution; else empty. */
-    String template() {
+    public String template() {
         return template;
     }
 
-    void template(String text) {
+    public void template(String text) {
         template = text;
     }
 
     /** From now on connections prepare this text, one character for each byte. */
-    void redefine(String text) {
+    public void redefine(String text) {
         sql = text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** What this execution does. The name of a lock may be its first parameter. */
-    Statement statementFor(ByteBuf packet) {
+    public Statement statementFor(ByteBuf packet) {
         String name = namesLock ? firstParameter(packet) : "";
         return name.isEmpty() ? statement : StatementClassifier.classify(text().replaceFirst("[?]", "'" + name + "'"));
     }
 
     /** Of an execution whose {@linkplain #noteTypes types are known}; empty unless it is a number or a plain name. */
-    String firstParameter(ByteBuf packet) {
+    public String firstParameter(ByteBuf packet) {
         byte[] known = types;
         Optional<ExecutionLayout> layout =
                 ExecutionLayout.of(CommandCode.STMT_EXECUTE, packet, packet.readerIndex(), parameters, attributes);
@@ -138,11 +138,11 @@ public final class PreparedStatement {
     }
 
     /** What a comment in its text asks for. */
-    ReadHint hint() {
+    public ReadHint hint() {
         return hint;
     }
 
-    void hint(ReadHint asked) {
+    public void hint(ReadHint asked) {
         hint = asked;
     }
 
@@ -152,17 +152,17 @@ public final class PreparedStatement {
     }
 
     /** Its text, one character for each byte; empty if it was not kept. */
-    String text() {
+    public String text() {
         return sql == null ? "" : new String(sql, StandardCharsets.ISO_8859_1);
     }
 
     /** Counts its executions; null before the first. */
     @Nullable
-    StatementCounter counter() {
+    public StatementCounter counter() {
         return counter;
     }
 
-    void counter(@Nullable StatementCounter found) {
+    public void counter(@Nullable StatementCounter found) {
         counter = found;
     }
 
@@ -172,7 +172,7 @@ public final class PreparedStatement {
      * Keeps a {@code COM_STMT_SEND_LONG_DATA} for the next execution; false, and the caller's still, if that is too
      * much.
      */
-    boolean hold(ByteBuf packet) {
+    public boolean hold(ByteBuf packet) {
         if (longDataAt != null || longDataBytes + packet.readableBytes() > MAX_HELD_BYTES) {
             return false;
         }
@@ -185,39 +185,39 @@ public final class PreparedStatement {
      * Sends what is held to {@code backend}, where this statement has {@code installedId}; it stays here for another
      * try.
      */
-    void sendHeld(Backend backend, long installedId) {
+    public void sendHeld(Backend backend, long installedId) {
         for (ByteBuf packet : longData) {
             setId(packet, installedId);
             backend.write(packet.retainedDuplicate());
         }
     }
 
-    boolean hasHeld() {
+    public boolean hasHeld() {
         return !longData.isEmpty();
     }
 
     /** Long data went to {@code backend} and is nowhere else: the next execution must go there too. */
-    void longDataAt(Backend backend) {
+    public void longDataAt(Backend backend) {
         longDataAt = backend;
         dropHeld();
     }
 
     /** Some of it could not be sent: the next execution would use half of it. */
-    void longDataLost() {
+    public void longDataLost() {
         longDataLost = true;
     }
 
-    boolean isLongDataLost() {
+    public boolean isLongDataLost() {
         return longDataLost;
     }
 
     @Nullable
-    Backend longDataAt() {
+    public Backend longDataAt() {
         return longDataAt;
     }
 
     /** It was executed or reset: the next execution begins without long data. */
-    void forgetLongData() {
+    public void forgetLongData() {
         longDataLost = false;
         longDataAt = null;
         dropHeld();
@@ -233,15 +233,15 @@ public final class PreparedStatement {
 
     /** Where its last execution ran, and left a cursor perhaps. */
     @Nullable
-    Backend executedAt() {
+    public Backend executedAt() {
         return executedAt;
     }
 
-    void executedAt(Backend backend) {
+    public void executedAt(Backend backend) {
         executedAt = backend;
     }
 
-    static void setId(ByteBuf packet, long installedId) {
+    public static void setId(ByteBuf packet, long installedId) {
         packet.setIntLE(packet.readerIndex() + ID_OFFSET, (int) installedId);
     }
 

@@ -1,4 +1,4 @@
-package io.shareddb.server.session;
+package io.shareddb.server.session.state;
 
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.capability.StatusFlag;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What the proxy remembers of a session between two commands. Event loop only. */
-final class SessionState {
+public final class SessionState {
     private final SessionSettings journal = new SessionSettings();
     private final PreparedStatements prepared = new PreparedStatements();
     private final TrackedChanges tracked = new TrackedChanges();
@@ -50,7 +50,7 @@ final class SessionState {
     private boolean selectedLocally;
 
     /** Drivers escape strings as the flags say, from the answer to their login on. */
-    void begin(SessionDefaults defaults) {
+    public void begin(SessionDefaults defaults) {
         if (!defaults.backslashEscapes()) {
             lastStatus = lastStatus.with(StatusFlag.NO_BACKSLASH_ESCAPES);
         }
@@ -59,27 +59,27 @@ final class SessionState {
         }
     }
 
-    SessionSettings journal() {
+    public SessionSettings journal() {
         return journal;
     }
 
     /** In which the client sends SQL. */
-    ClientCharset charset() {
+    public ClientCharset charset() {
         return charset;
     }
 
-    void charset(ClientCharset sent) {
+    public void charset(ClientCharset sent) {
         charset = sent;
     }
 
     /** The engine reports that {@code variable} has this value now. */
-    void changed(String variable, String value) {
+    public void changed(String variable, String value) {
         if (variable.equals("character_set_client")) {
             charset = ClientCharset.of(value);
         }
     }
 
-    void answered(ConnectionRole link, ServerStatus status) {
+    public void answered(ConnectionRole link, ServerStatus status) {
         lastStatus = status.ofSession();
         if (link == ConnectionRole.WRITER) {
             boolean begins = !inTransaction() && lastStatus.has(StatusFlag.IN_TRANSACTION);
@@ -91,26 +91,26 @@ final class SessionState {
     }
 
     /** When the transaction that is open began, as {@link System#nanoTime}. */
-    long transactionNanos() {
+    public long transactionNanos() {
         return transactionNanos;
     }
 
-    ServerStatus lastStatus() {
+    public ServerStatus lastStatus() {
         return lastStatus;
     }
 
     /** A transaction is open at the leader. */
-    boolean inTransaction() {
+    public boolean inTransaction() {
         return writerStatus.has(StatusFlag.IN_TRANSACTION);
     }
 
-    void transactionEnded() {
+    public void transactionEnded() {
         writerStatus = writerStatus.without(StatusFlag.IN_TRANSACTION);
         lastStatus = lastStatus.without(StatusFlag.IN_TRANSACTION);
     }
 
     /** Every statement has to go to the leader's connection. */
-    boolean tied() {
+    public boolean tied() {
         return !marks.isEmpty()
                 || programs.isHeld()
                 || journal.isLong()
@@ -130,68 +130,68 @@ final class SessionState {
      * The engines' connections hold nothing that this session would miss, but for its
      * {@link #insertIdUnknown insert id}. Stored procedures and functions may leave what nobody can see.
      */
-    boolean mayRest() {
+    public boolean mayRest() {
         return leavesNothing() && !settingUnseen && !prepared.hasLongDataAtEngine();
     }
 
     /** Once it has ended, its connections are as good as new when they are reset, and hold nobody up until then. */
-    boolean leavesNothing() {
+    public boolean leavesNothing() {
         return !tied() && !unseen;
     }
 
     /** It may have left something at the engine that nobody can see. */
-    void leavesUnseen() {
+    public void leavesUnseen() {
         unseen = true;
     }
 
     /** A setting was made at the engine that its client's own proxy thinks is there. */
-    void leavesUnseenSetting() {
+    public void leavesUnseenSetting() {
         settingUnseen = true;
     }
 
     /** The last statement left an error or warnings to ask for. */
-    boolean diagnosed() {
+    public boolean diagnosed() {
         return diagnosed;
     }
 
-    void diagnosed(boolean now) {
+    public void diagnosed(boolean now) {
         diagnosed = now;
     }
 
     /** The connection to the leader has a {@code LAST_INSERT_ID()} that is nowhere else. */
-    boolean insertIdUnknown() {
+    public boolean insertIdUnknown() {
         return insertIdUnknown;
     }
 
     /** The engine has made one: it may, but need not, be what {@code LAST_INSERT_ID()} is now. */
-    void insertIdMade() {
+    public void insertIdMade() {
         insertIdUnknown = true;
         insertIdLost = false;
     }
 
     /** The engine may have made one and does not say so. */
-    void insertIdMayBeMade() {
+    public void insertIdMayBeMade() {
         insertIdUnknown = true;
     }
 
     /** The engine says what it is. */
-    void insertIdKnown(String id) {
+    public void insertIdKnown(String id) {
         insertIdUnknown = false;
         journal.insertId(id);
     }
 
     /** It went with a connection, and no other was made since. */
-    boolean insertIdLost() {
+    public boolean insertIdLost() {
         return insertIdLost;
     }
 
     /** What {@code LASTVAL} tells may have gone with a connection, and nothing since can have used a sequence. */
-    boolean sequenceValuesLost() {
+    public boolean sequenceValuesLost() {
         return sequenceValuesLost;
     }
 
     /** What ties the session to the leader now, for people. */
-    Set<String> ties() {
+    public Set<String> ties() {
         Set<String> reasons = new TreeSet<>();
         marks.forEach(mark -> reasons.add(mark.reason().label()));
         if (programs.isHeld()) {
@@ -213,7 +213,7 @@ final class SessionState {
     }
 
     /** Executing {@code statement} begins: it leaves its marks even if it fails half-way. */
-    void mark(Statement statement, ProxyMetrics metrics) {
+    public void mark(Statement statement, ProxyMetrics metrics) {
         fresh.clear();
         sequenceValuesLost = sequenceValuesLost && !statement.changesRows() && !statement.callsRoutine();
         for (SessionPin mark : statement.leaves()) {
@@ -239,18 +239,18 @@ final class SessionState {
     }
 
     /** The engine could not make sense of the statement that was marked last, so nothing of it was executed. */
-    void unmark() {
+    public void unmark() {
         marks.removeAll(fresh);
     }
 
     /** The statement that was marked last has failed, so it has neither made nor locked a table. */
-    void unmarkTables() {
+    public void unmarkTables() {
         marks.removeIf(mark -> fresh.contains(mark)
                 && (mark.reason() == Reason.TEMPORARY_TABLE || mark.reason() == Reason.TABLE_LOCK));
     }
 
     /** {@code statement} has succeeded. Locks are not always given back: see {@link #locksAfter}. */
-    void clear(Statement statement) {
+    public void clear(Statement statement) {
         for (SessionPin cleared : statement.clears()) {
             if (!cleared.isLockWithName()) {
                 marks.removeIf(qualified(cleared)::clears);
@@ -262,7 +262,7 @@ final class SessionState {
      * The session's locks, if {@code statement} is about some. Whether it holds them only the engine knows: they may be
      * taken several times, or be another session's.
      */
-    List<String> locksAfter(Statement statement) {
+    public List<String> locksAfter(Statement statement) {
         if (statement.leaves().isEmpty() && statement.clears().isEmpty()) {
             return List.of(); // nearly always
         }
@@ -277,12 +277,12 @@ final class SessionState {
     }
 
     /** The session does not hold the lock {@code name}. */
-    void lockIsFree(String name) {
+    public void lockIsFree(String name) {
         marks.remove(new SessionPin(Reason.NAMED_LOCK, name));
     }
 
     /** What {@code SET TRANSACTION} asked for was used, or undone. */
-    void nextTransactionIsAsAny() {
+    public void nextTransactionIsAsAny() {
         marks.remove(SessionPin.of(Reason.NEXT_TRANSACTION));
     }
 
@@ -299,7 +299,7 @@ final class SessionState {
      *
      * @param name in upper case, with its database if the statement names that
      */
-    boolean isTemporaryTable(String name) {
+    public boolean isTemporaryTable(String name) {
         String full = qualified(new SessionPin(Reason.TEMPORARY_TABLE, name.replace('.', SessionPin.IN_DATABASE)))
                 .name();
         return marks.contains(SessionPin.RENAMED_TABLE)
@@ -308,27 +308,27 @@ final class SessionState {
                                 && mark.name().equalsIgnoreCase(full));
     }
 
-    boolean isTiedBy(Reason reason) {
+    public boolean isTiedBy(Reason reason) {
         return marks.stream().anyMatch(mark -> mark.reason() == reason);
     }
 
     /** Whether a backslash in a string escapes what follows. */
-    boolean backslashEscapes() {
+    public boolean backslashEscapes() {
         return !lastStatus.has(StatusFlag.NO_BACKSLASH_ESCAPES);
     }
 
     /** A setting of the session cannot be made on another connection. */
-    void cannotRepeatSetting(ProxyMetrics metrics) {
+    public void cannotRepeatSetting(ProxyMetrics metrics) {
         mark(SessionPin.of(Reason.SETTING), metrics);
     }
 
     /** A routine changed something that cannot be made on another connection. */
-    void changedByRoutine(ProxyMetrics metrics) {
+    public void changedByRoutine(ProxyMetrics metrics) {
         mark(SessionPin.of(Reason.ROUTINE), metrics);
     }
 
     /** What the client wants to hear of its session's changes. */
-    TrackedChanges tracked() {
+    public TrackedChanges tracked() {
         return tracked;
     }
 
@@ -339,25 +339,25 @@ final class SessionState {
      * @param stateChanged something else changed as well, or one of them
      * @param explained that something need not have been done by what was executed
      */
-    record Reported(Map<String, String> variables, boolean stateChanged, boolean explained) {
-        static final Reported NOTHING = new Reported(Map.of(), false, false);
+    public record Reported(Map<String, String> variables, boolean stateChanged, boolean explained) {
+        public static final Reported NOTHING = new Reported(Map.of(), false, false);
     }
 
-    ProgramState programs() {
+    public ProgramState programs() {
         return programs;
     }
 
-    PreparedStatements prepared() {
+    public PreparedStatements prepared() {
         return prepared;
     }
 
     /** The session is over, or starts over. */
-    void discard() {
+    public void discard() {
         prepared.clear();
     }
 
     /** The leader's connection is gone while no command was under way on it. */
-    void writerLost() {
+    public void writerLost() {
         transactionLost |= inTransaction();
         stateLost |= irreplaceable();
         sequenceValuesLost |= unseen;
@@ -370,46 +370,46 @@ final class SessionState {
     }
 
     /** A setting was on a connection alone, and that is gone. */
-    void settingLost() {
+    public void settingLost() {
         stateLost = true;
     }
 
-    boolean transactionLost() {
+    public boolean transactionLost() {
         return transactionLost;
     }
 
-    void transactionLossReported() {
+    public void transactionLossReported() {
         transactionLost = false;
     }
 
-    boolean stateLost() {
+    public boolean stateLost() {
         return stateLost;
     }
 
     /** Of reads, where the session has set it. */
-    Optional<Consistency> consistency() {
+    public Optional<Consistency> consistency() {
         return Optional.ofNullable(consistency);
     }
 
-    void consistency(@Nullable Consistency wanted) {
+    public void consistency(@Nullable Consistency wanted) {
         consistency = wanted;
     }
 
     /** What the session has written, read at the leader, or was told to see at least. */
-    long minSeq() {
+    public long minSeq() {
         return minSeq;
     }
 
-    void seen(long seq) {
+    public void seen(long seq) {
         minSeq = Math.max(minSeq, seq);
     }
 
     /** What the local engine is known to have applied. */
-    long appliedSeq() {
+    public long appliedSeq() {
         return appliedSeq;
     }
 
-    void appliedSeq(long seq) {
+    public void appliedSeq(long seq) {
         appliedSeq = Math.max(appliedSeq, seq);
     }
 
@@ -417,54 +417,54 @@ final class SessionState {
      * A connection to this node's engine, which may have been filled anew meanwhile: nothing is known of what it has
      * applied.
      */
-    void readerOpened() {
+    public void readerOpened() {
         appliedSeq = 0;
         appliedGtid = null;
     }
 
-    void committed(String gtid) {
+    public void committed(String gtid) {
         lastGtid = gtid;
     }
 
     /** The last write that the local engine must have applied before it serves a read; null if it has. */
     @Nullable
-    String awaitedGtid() {
+    public String awaitedGtid() {
         return lastGtid != null && lastGtid.equals(appliedGtid) ? null : lastGtid;
     }
 
     /** The leader has said which seq the last commit is in. */
-    void committedIn(long seq) {
+    public void committedIn(long seq) {
         lastGtid = null;
         seen(seq);
     }
 
-    void applied(String gtid) {
+    public void applied(String gtid) {
         appliedGtid = gtid;
     }
 
     @Nullable
-    ConnectionRole lastLink() {
+    public ConnectionRole lastLink() {
         return lastLink;
     }
 
-    void lastLink(ConnectionRole link) {
+    public void lastLink(ConnectionRole link) {
         lastLink = link;
     }
 
     /** The last result came from this follower's engine, which alone knows its {@code FOUND_ROWS()}. */
-    boolean selectedLocally() {
+    public boolean selectedLocally() {
         return selectedLocally;
     }
 
-    void selectedAt(ConnectionRole link) {
+    public void selectedAt(ConnectionRole link) {
         selectedLocally = link == ConnectionRole.READER;
     }
 
-    BinlogSettings binlog() {
+    public BinlogSettings binlog() {
         return binlog;
     }
 
-    void binlog(BinlogSettings settings) {
+    public void binlog(BinlogSettings settings) {
         binlog = settings;
     }
 }

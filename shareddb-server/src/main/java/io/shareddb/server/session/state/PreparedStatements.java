@@ -1,4 +1,4 @@
-package io.shareddb.server.session;
+package io.shareddb.server.session.state;
 
 import io.shareddb.server.routing.Statement;
 import java.util.HashMap;
@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A session's prepared statements by the ids that its client knows. Event loop only. */
-final class PreparedStatements {
+public final class PreparedStatements {
     /** MariaDB: the one that was prepared last. */
     private static final long LAST = 0xffff_ffffL;
 
@@ -15,7 +15,7 @@ final class PreparedStatements {
     private @Nullable PreparedStatement last;
 
     /** Gives {@code statement} an id; the others as for {@link PreparedStatement}. */
-    PreparedStatement add(
+    public PreparedStatement add(
             Statement statement, byte @Nullable [] sql, String database, int parameters, boolean attributes) {
         while (nextId == LAST || nextId == 0 || statements.containsKey(nextId)) {
             nextId = (nextId + 1) & LAST;
@@ -29,17 +29,17 @@ final class PreparedStatements {
 
     /** Null if there is none of that id. */
     @Nullable
-    PreparedStatement find(long id) {
+    public PreparedStatement find(long id) {
         return id == LAST ? last : statements.get(id);
     }
 
     /** What was to be prepared last was not. */
-    void forgetLast() {
+    public void forgetLast() {
         last = null;
     }
 
     /** Forgets {@code statement} here. */
-    void remove(PreparedStatement statement) {
+    public void remove(PreparedStatement statement) {
         statements.remove(statement.id());
         statement.forgetLongData();
         if (last == statement) {
@@ -53,12 +53,12 @@ final class PreparedStatements {
                 && statements.values().stream().anyMatch(statement -> statement.longDataAt() != null);
     }
 
-    int count() {
+    public int count() {
         return statements.size();
     }
 
     /** Forgets all. */
-    void clear() {
+    public void clear() {
         statements.values().forEach(PreparedStatement::forgetLongData);
         statements.clear();
         last = null;

@@ -1,4 +1,4 @@
-package io.shareddb.server.session;
+package io.shareddb.server.session.state;
 
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.command.ComBinlogDump;
@@ -14,19 +14,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What a session has said about the binlog stream that it will ask for. Immutable. */
-record BinlogSettings(Map<Variable, String> values) {
-    static final BinlogSettings NONE = new BinlogSettings(Map.of());
+public record BinlogSettings(Map<Variable, String> values) {
+    public static final BinlogSettings NONE = new BinlogSettings(Map.of());
 
     private static final int CAPABILITY_GTID = 4;
 
-    BinlogSettings with(BinlogStatement.Settings more) {
+    public BinlogSettings with(BinlogStatement.Settings more) {
         Map<Variable, String> all = new HashMap<>(values);
         all.putAll(more.values());
         return new BinlogSettings(all);
     }
 
     /** Why the stream cannot be as the reader wants it. */
-    Optional<String> unsupported() {
+    public Optional<String> unsupported() {
         if (number(Variable.SEMI_SYNC) != 0) {
             return Optional.of("commits do not wait for external replicas; turn semi-synchronous replication off");
         }
@@ -35,8 +35,12 @@ record BinlogSettings(Map<Variable, String> values) {
                 : Optional.empty();
     }
 
-    /** @param command one of the two dump commands */
-    ReaderRequest request(Command command) {
+    /**
+     * Combines these settings with the command that asks for the stream.
+     *
+     * @param command one of the two dump commands
+     */
+    public ReaderRequest request(Command command) {
         if (command instanceof ComBinlogDumpGtid dump) {
             boolean byFile =
                     dump.have().isEmpty() && !dump.file().replace("\0", "").isEmpty(); // MySQL pads it

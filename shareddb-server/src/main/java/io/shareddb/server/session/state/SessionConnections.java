@@ -1,4 +1,4 @@
-package io.shareddb.server.session;
+package io.shareddb.server.session.state;
 
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.server.backend.Backend;
@@ -13,32 +13,32 @@ import org.jspecify.annotations.Nullable;
  * The connections of one session: at most one to the leader and one for local reads. Event loop only, but for
  * {@link #engineId}.
  */
-final class SessionConnections {
+public final class SessionConnections {
     private @Nullable Backend writer;
     private @Nullable Backend reader;
     private volatile long engineId;
 
     /** To the leader, if it is open. */
-    Optional<Backend> writer() {
+    public Optional<Backend> writer() {
         return Optional.ofNullable(writer);
     }
 
     /** Null if it is not open. */
     @Nullable
-    Backend at(ConnectionRole link) {
+    public Backend at(ConnectionRole link) {
         return link == ConnectionRole.WRITER ? writer : reader;
     }
 
-    boolean has(Backend backend) {
+    public boolean has(Backend backend) {
         return writer == backend || reader == backend;
     }
 
     /** The id of the connection to this node's engine while this node leads; 0 for none. Any thread. */
-    long engineId() {
+    public long engineId() {
         return engineId;
     }
 
-    void add(Backend backend) {
+    public void add(Backend backend) {
         if (backend.route().link() == ConnectionRole.WRITER) {
             writer = backend;
             engineId = backend.route().local() ? backend.threadId() : 0;
@@ -48,7 +48,7 @@ final class SessionConnections {
     }
 
     /** It is not one of these any more; closing it is the caller's business. */
-    void forget(Backend backend) {
+    public void forget(Backend backend) {
         if (writer == backend) {
             writer = null;
             engineId = 0;
@@ -57,7 +57,7 @@ final class SessionConnections {
         }
     }
 
-    List<Backend> open() {
+    public List<Backend> open() {
         List<Backend> open = new ArrayList<>(2);
         if (writer != null) {
             open.add(writer);
@@ -69,7 +69,7 @@ final class SessionConnections {
     }
 
     /** Each of them takes more. */
-    boolean areWritable() {
+    public boolean areWritable() {
         return isWritable(writer) && isWritable(reader);
     }
 
@@ -77,7 +77,7 @@ final class SessionConnections {
         return backend == null || backend.channel().isWritable();
     }
 
-    void closeAll() {
+    public void closeAll() {
         for (Backend backend : open()) {
             forget(backend);
             backend.close();
@@ -85,7 +85,7 @@ final class SessionConnections {
     }
 
     /** They are of no use here any more, but perhaps elsewhere. */
-    void giveAllTo(BackendPool pool) {
+    public void giveAllTo(BackendPool pool) {
         for (Backend backend : open()) {
             forget(backend);
             pool.give(backend);
@@ -93,7 +93,7 @@ final class SessionConnections {
     }
 
     /** Closes the local connection where the role leaves no use for it; one that is executing goes on. */
-    void closeUnfitReader(RoleView view) {
+    public void closeUnfitReader(RoleView view) {
         Backend local = reader;
         if (local != null && !local.busy() && (view.writable() || !view.readable())) {
             reader = null;
@@ -102,12 +102,12 @@ final class SessionConnections {
     }
 
     /** The connection to the leader, if it leads where nobody leads any more. */
-    Optional<Backend> unfitWriter(RoleView view) {
+    public Optional<Backend> unfitWriter(RoleView view) {
         return writer().filter(open -> !fits(open.route(), view));
     }
 
     /** Whether a connection with this route, to the leader, is of use in this role. */
-    static boolean fits(Backend.Route route, RoleView view) {
+    public static boolean fits(Backend.Route route, RoleView view) {
         if (route.local()) {
             return view.writable() && view.epoch() == route.epoch();
         }

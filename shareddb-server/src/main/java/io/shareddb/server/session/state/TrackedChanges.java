@@ -1,4 +1,4 @@
-package io.shareddb.server.session;
+package io.shareddb.server.session.state;
 
 import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.server.programs.ProgramState;
@@ -12,7 +12,10 @@ import java.util.TreeSet;
  * client knows them. The engine's are never less than what the proxy needs. Begins with the engines' defaults. Event
  * loop only.
  */
-final class TrackedChanges {
+public final class TrackedChanges {
+    /** The session variable that tells how far the history was when a statement ended. */
+    public static final String SEQ = "shareddb_seq";
+
     private static final String VARIABLES = "session_track_system_variables";
     private static final String ALL = "*";
     private static final Set<String> DEFAULT = Set.of(
@@ -27,21 +30,21 @@ final class TrackedChanges {
     private boolean transactionSql;
 
     /** Whether {@code variable}, in lower case, is one of those that say what is tracked. */
-    static boolean isAbout(String variable) {
+    public static boolean isAbout(String variable) {
         return variable.startsWith("session_track_");
     }
 
     /** Whether the client wants to hear how far the history is. */
-    boolean seq() {
+    public boolean seq() {
         return seq || variables.contains(ALL);
     }
 
-    void seq(boolean wanted) {
+    public void seq(boolean wanted) {
         seq = wanted;
     }
 
     /** Names of variables, in lower case; {@code *} for all. */
-    Set<String> variables() {
+    public Set<String> variables() {
         return variables;
     }
 
@@ -51,7 +54,7 @@ final class TrackedChanges {
      * @param value what the engine has now
      * @param needed names that the proxy itself had put there: the client may have made a longer list from them
      */
-    void set(String variable, String value, Set<String> needed) {
+    public void set(String variable, String value, Set<String> needed) {
         boolean on = value.equals("1") || value.equalsIgnoreCase("ON");
         switch (variable) {
             case VARIABLES -> {
@@ -84,7 +87,7 @@ final class TrackedChanges {
     }
 
     /** Those of {@code changes} that the client wants; the same list if it wants all. */
-    List<SessionChange> shown(List<SessionChange> changes) {
+    public List<SessionChange> shown(List<SessionChange> changes) {
         for (SessionChange change : changes) {
             if (!shows(change)) {
                 return changes.stream().filter(this::shows).toList();
@@ -97,7 +100,7 @@ final class TrackedChanges {
         if (change instanceof SessionChange.SystemVariable variable) {
             return variables.contains(variable.name())
                     || (variables.contains(ALL) && !variable.name().equals(ProgramState.CHANGED))
-                    || (seq && variable.name().equals(InFlightCommand.SEQ));
+                    || (seq && variable.name().equals(SEQ));
         } else if (change instanceof SessionChange.Schema) {
             return schema;
         } else if (change instanceof SessionChange.StateChange) {
