@@ -74,7 +74,23 @@ public record KillStatement(long connectionId, boolean queryOnly) {
                     .filter(KillStatement::mayBeOne)
                     .map(FORM::matcher)
                     .filter(Matcher::matches)
+                    .filter(found -> isOneExpression(found.group(2)))
                     .map(found -> new Computed(found.group(2).strip(), found.group(1) != null));
+        }
+
+        /** It cannot break out of the brackets that it is put in. */
+        private static boolean isOneExpression(String id) {
+            if (id.contains("--") || id.contains("/*") || id.contains("\\") || id.contains("[")) {
+                return false;
+            }
+            int depth = 0;
+            for (Token token : Tokenizer.tokenize(id).list()) {
+                depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+                if (depth < 0) {
+                    return false;
+                }
+            }
+            return depth == 0;
         }
     }
 

@@ -184,7 +184,7 @@ public final class SessionReferences {
         }
         StringBuilder text = new StringBuilder(sql.length() + table.length() + 32);
         int copied = 0;
-        for (int i = 0; i + 2 < tokens.size(); i++) {
+        for (int i = 0; i + 2 < tokens.size() && !isDefinition(tokens.get(i)); i++) {
             if (!isNamed(tokens.get(i), "INFORMATION_SCHEMA")
                     || !tokens.get(i + 1).isSymbol(".")
                     || !isNamed(tokens.get(i + 2), PROCESSLIST)) {

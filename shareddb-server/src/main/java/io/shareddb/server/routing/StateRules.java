@@ -109,13 +109,13 @@ final class StateRules {
                 && (tokens.get(at).isWord("IF") || tokens.get(at).isWord("EXISTS"))) {
             at++;
         }
-        Statement drop = plain;
+        Set<SessionPin> tables = new HashSet<>();
         for (int i = at; i < tokens.size(); i++) {
             if ((i == at || tokens.get(i - 1).isSymbol(",")) && tokens.get(i).isName()) {
-                drop = drop.clearing(new SessionPin(Reason.TEMPORARY_TABLE, name(tokens, i)));
+                tables.add(new SessionPin(Reason.TEMPORARY_TABLE, name(tokens, i)));
             }
         }
-        return drop;
+        return plain.clearing(tables);
     }
 
     /** What a prepared text does happens when it is executed, but its text is here. */

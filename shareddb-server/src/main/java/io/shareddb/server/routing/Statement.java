@@ -100,9 +100,11 @@ public record Statement(Kind kind, Target target, Set<SessionPin> leaves, Set<Se
 
     /** The same, but when it has succeeded this is gone. */
     public Statement clearing(SessionPin mark) {
-        Set<SessionPin> all = new HashSet<>(clears);
-        all.add(mark);
-        return new Statement(kind, target, leaves, all, detail);
+        return clearing(Set.of(mark));
+    }
+
+    Statement clearing(Set<SessionPin> marks) {
+        return new Statement(kind, target, leaves, marks, detail);
     }
 
     /** The same in {@code SET STATEMENT … FOR}. */

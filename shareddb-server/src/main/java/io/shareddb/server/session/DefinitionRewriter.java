@@ -8,6 +8,7 @@ import io.shareddb.protocol.wire.Packets;
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.DefinitionDialect.Rewriting;
 import io.shareddb.replication.engine.StatementPolicy.Refusal;
+import io.shareddb.replication.engine.parser.TextTooLargeException;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.backend.InternalQuery;
 import io.shareddb.server.cluster.EngineCache;
@@ -16,6 +17,7 @@ import io.shareddb.server.routing.ClientCharset;
 import io.shareddb.server.routing.SessionPin;
 import io.shareddb.server.routing.Statement;
 import io.shareddb.server.session.state.SessionState;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -57,7 +59,14 @@ final class DefinitionRewriter {
         }
         String sql = text.get();
         boolean escapes = state.backslashEscapes();
-        String question = ClientCharset.unmarkTrailingBytes(dialect.get().question(sql, escapes));
+        String question;
+        try {
+            question = ClientCharset.unmarkTrailingBytes(dialect.get().question(sql, escapes));
+            TextTooLargeException.check(question);
+        } catch (TextTooLargeException e) {
+            refused.accept(ProxyErrors.refused(tooLarge(e)));
+            return true;
+        }
         InternalQuery.run(backend, question).thenAccept(answer -> {
             if (answer.isLost()) {
                 done.run();
@@ -68,15 +77,22 @@ final class DefinitionRewriter {
                         request,
                         state,
                         sql,
-                        dialect.get()
-                                .rewrite(
-                                        sql,
-                                        escapes,
-                                        answer.value().orElse(""),
-                                        name -> isTemporaryTable(state, name)));
+                        rewrite(dialect.get(), sql, answer.value().orElse(""), state));
             }
         });
         return true;
+    }
+
+    private static Rewriting rewrite(DefinitionDialect dialect, String sql, String answer, SessionState state) {
+        try {
+            return dialect.rewrite(sql, state.backslashEscapes(), answer, name -> isTemporaryTable(state, name));
+        } catch (TextTooLargeException e) {
+            return new Rewriting(sql, List.of(), Optional.of(tooLarge(e)));
+        }
+    }
+
+    private static Refusal tooLarge(TextTooLargeException cause) {
+        return new Refusal("this text", cause.getMessage() + " to be replicated; send it in smaller parts");
     }
 
     private static boolean isTemporaryTable(SessionState state, String marked) {

@@ -461,6 +461,7 @@ final class InFlightCommand implements ResponseStream.Sink {
         PreparedStatement added =
                 session.state().prepared().add(meaning, request.body(), database, parameters, attributes);
         added.hint(request.hint());
+        added.cleanup(request.cleanup());
         added.template(request.text());
         backend.install(added.id(), statementId);
         return added.id();

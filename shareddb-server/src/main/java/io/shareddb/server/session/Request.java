@@ -183,6 +183,7 @@ final class Request {
     /** It is about {@code statement}. */
     Request about(PreparedStatement statement) {
         prepared = statement;
+        cleanup = statement.cleanup();
         return this;
     }
 

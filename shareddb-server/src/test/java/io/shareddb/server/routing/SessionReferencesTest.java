@@ -63,4 +63,19 @@ class SessionReferencesTest {
         assertThat(SessionReferences.kills("KILL 5", true)).isEmpty();
         assertThat(SessionReferences.mayBeIn("SELECT a FROM t")).isFalse();
     }
+
+    @Test
+    void noDefinitionGetsTheProcessListOfTheMoment() {
+        assertThat(SessionReferences.readsProcessList(
+                        "SET NAMES utf8; CREATE VIEW v AS SELECT * FROM information_schema.PROCESSLIST", true))
+                .isFalse();
+    }
+
+    @Test
+    void theIdOfAKillIsOneExpression() {
+        assertThat(KillStatement.Computed.parse("KILL QUERY (@a + 1);"))
+                .contains(new KillStatement.Computed("(@a + 1)", true));
+        assertThat(KillStatement.Computed.parse("KILL 1) AS SIGNED) FROM t UNION SELECT ((1"))
+                .isEmpty();
+    }
 }

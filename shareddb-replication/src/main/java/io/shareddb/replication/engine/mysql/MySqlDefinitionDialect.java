@@ -8,11 +8,13 @@ import io.shareddb.replication.engine.parser.DefinitionSetting;
 import io.shareddb.replication.engine.parser.DefinitionText;
 import io.shareddb.replication.engine.parser.DefinitionText.Definition;
 import io.shareddb.replication.engine.parser.DefinitionText.Placement;
-import java.nio.CharBuffer;
+import io.shareddb.replication.engine.parser.EarlierStatements;
+import io.shareddb.replication.engine.parser.TextTooLargeException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,6 +39,7 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
     private static final Set<DefinitionSetting> OF_VALUES =
             EnumSet.of(DefinitionSetting.DIV_PRECISION_INCREMENT, DefinitionSetting.BLOCK_ENCRYPTION_MODE);
 
+    private static final int MAX_HAZARDS = 2_000;
     private static final Refusal UNORDERED = new Refusal(
             "numbering rows that have no key",
             "create a new table with the key, fill it by INSERT ... SELECT, rename it");
@@ -74,12 +77,14 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
         int copied = 0;
         for (Definition definition : DefinitionText.of(sql, backslashEscapes)) {
             String text = sql.substring(definition.begin(), definition.end());
-            for (Hazard hazard :
-                    definition.placement() == Placement.NESTED ? hazards(definition, "") : List.<Hazard>of()) {
+            for (Hazard hazard : definition.placement() == Placement.NESTED
+                    ? hazards(definition, new EarlierStatements("", backslashEscapes))
+                    : List.<Hazard>of()) {
                 text = DefinitionText.onlyIf("NOT (" + hazard.condition() + ")", text, signal(hazard.refusal()));
             }
             out.append(sql, copied, definition.begin()).append(text);
             copied = definition.end();
+            TextTooLargeException.check(out);
         }
         return Rewriting.to(out.append(sql, copied, sql.length()).toString());
     }
@@ -95,14 +100,21 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
         String text = DefinitionText.prepared(sql, backslashEscapes)
                 .map(first -> first.text() + ";" + sql)
                 .orElse(sql);
-        return DefinitionText.of(text, backslashEscapes).stream()
-                .filter(definition -> definition.placement() != Placement.NESTED)
-                .flatMap(definition -> hazards(definition, CharBuffer.wrap(text, 0, definition.begin())).stream())
-                .toList();
+        List<Definition> definitions = DefinitionText.of(text, backslashEscapes);
+        EarlierStatements before = new EarlierStatements(definitions.isEmpty() ? "" : text, backslashEscapes);
+        Set<Hazard> hazards = new LinkedHashSet<>();
+        for (Definition definition : definitions) {
+            if (definition.placement() != Placement.NESTED) {
+                before.readUpTo(definition.begin());
+                hazards.addAll(hazards(definition, before));
+                TextTooLargeException.check(hazards.size(), MAX_HAZARDS, "checks");
+            }
+        }
+        return List.copyOf(hazards);
     }
 
     /** @param before what is executed between the look at the conditions and the definition */
-    private static List<Hazard> hazards(Definition definition, CharSequence before) {
+    private static List<Hazard> hazards(Definition definition, EarlierStatements before) {
         List<Hazard> hazards = new ArrayList<>();
         for (DefinitionSetting setting : DefinitionSetting.values()) {
             boolean matters = OF_DEFINITIONS.contains(setting)
@@ -110,7 +122,7 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
             boolean asRows = definition.copiesQuery() && setting == DefinitionSetting.DEFAULT_WEEK_FORMAT;
             if (matters && !asRows && setting.shapes(definition.code())) {
                 hazards.add(new Hazard(
-                        contains(before, setting.variable()) ? "TRUE" : "NOT (" + setting.isGlobal() + ")",
+                        before.maySet(setting.variable()) ? "TRUE" : "NOT (" + setting.isGlobal() + ")",
                         new Refusal(
                                 "this definition under SESSION " + setting.variable(),
                                 "use SET GLOBAL, which reaches all nodes")));
@@ -125,21 +137,19 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
             }
             alter.items().stream()
                     .filter(AlterTable.Item::numbers)
-                    .forEach(item -> hazards.addAll(ofNumbering(alter, item, before)));
+                    .findFirst()
+                    .ifPresent(item -> hazards.addAll(ofNumbering(alter, item, before)));
         });
         return hazards;
     }
 
-    private static List<Hazard> ofNumbering(AlterTable alter, AlterTable.Item item, CharSequence before) {
+    private static List<Hazard> ofNumbering(AlterTable alter, AlterTable.Item item, EarlierStatements before) {
         List<Hazard> hazards = new ArrayList<>(List.of(new Hazard("@@insert_id<>0", INSERT_ID)));
-        if (contains(before, "(^|;)\\s*USE\\b|\\b(CREATE|RENAME)\\b[^;(]*" + Pattern.quote(alter.name()))) {
+        if (before.mayReplaceTable(alter.name())) {
             return hazards; // the table cannot be looked at yet
         }
-        boolean isNew = item.column().isPresent()
-                || contains(
-                        before,
-                        "\\b(ADD|CHANGE\\s+\\S+|COLUMN|COLUMN\\s+\\S+|TO)\\s+" + Pattern.quote(item.numbered())
-                                + "(?!\\w)");
+        boolean isNew =
+                item.column().isPresent() || before.mayAddColumn(item.numbered().replace("`", ""));
         String rows = "(SELECT COUNT(*) FROM (SELECT 1 FROM " + alter.table() + " s"
                 + (isNew ? "" : " WHERE IFNULL(s." + item.numbered() + ",0)=0") + " LIMIT 2) few)";
         String ordered = has(alter, "tables", "s.engine='InnoDB'") + " AND "
@@ -151,13 +161,11 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
         hazards.add(
                 new Hazard(has(alter, "tables", "TRUE") + " AND NOT (" + ordered + ") AND " + rows + "=2", UNORDERED));
         if (item.column().isPresent()
-                && before.isEmpty()
+                && alter.items().stream().anyMatch(other -> contains(other.text(), "^(MODIFY|CHANGE)"))
                 && alter.items().stream().noneMatch(other -> contains(other.text(), "AUTO_INCREMENT[ =]+\\d"))) {
-            boolean mayReplace = alter.items().stream().anyMatch(other -> contains(other.text(), "^(MODIFY|CHANGE)"));
+
             hazards.add(new Hazard(
-                    mayReplace + " AND " + has(alter, "columns", "s.extra LIKE '%auto_increment%'") + " AND " + rows
-                            + ">0",
-                    COUNTER));
+                    has(alter, "columns", "s.extra LIKE '%auto_increment%'") + " AND " + rows + ">0", COUNTER));
         }
         return hazards;
     }

@@ -30,6 +30,9 @@ public record AlterTable(
     private static final Pattern NO_COLUMN = Pattern.compile("(?i)(INDEX|KEY|CONSTRAINT|PRIMARY|UNIQUE|FULLTEXT|SPATIAL"
             + "|FOREIGN|CHECK|PARTITION|VECTOR (INDEX|KEY|[(])|PERIOD (FOR|IF)|SYSTEM VERSIONING)( .*)?");
 
+    /** A table has at most 8,192 partitions, and fewer columns. */
+    private static final int MAX_ITEMS = 8_200;
+
     public AlterTable {
         items = List.copyOf(items);
     }
@@ -91,6 +94,7 @@ public record AlterTable(
         List<Item> items = new ArrayList<>();
         for (int next = first; next < partitioning; next = tokens.endOfItem(next) + 1) {
             readItem(tokens, next, Math.min(tokens.endOfItem(next), partitioning), settings, items);
+            TextTooLargeException.check(items.size(), MAX_ITEMS, "changes in one statement");
         }
         return Optional.of(new AlterTable(
                 tokens.withoutComments(name, nameEnd),
@@ -125,10 +129,10 @@ public record AlterTable(
 
     /** A later item may give a new column its default. */
     private static Item withDefault(Item item, String name, DefaultExpression value) {
-        return new Item(
-                item.text(),
-                item.numbered(),
-                item.column().map(column -> column.isCalled(name) ? column.withDefault(value) : column));
+        return item.column()
+                .filter(column -> column.isCalled(name))
+                .map(column -> new Item(item.text(), item.numbered(), Optional.of(column.withDefault(value))))
+                .orElse(item);
     }
 
     private static Item added(StatementTokens tokens, int from, int to, boolean conditional, boolean settings) {

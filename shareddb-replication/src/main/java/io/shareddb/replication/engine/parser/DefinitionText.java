@@ -21,6 +21,9 @@ public final class DefinitionText {
 
     private static final Pattern COPIES_QUERY = Pattern.compile("(?i)^CREATE (OR REPLACE )?TABLE .* SELECT ");
 
+    /** Between a verb and its object may stand a definer and some options. */
+    private static final int MAX_HEADER_TOKENS = 24;
+
     /** Tells a definition that {@link #onlyIf} has wrapped. */
     private static final String CHECKED = "SHAREDDB_CHECKED";
 
@@ -156,7 +159,9 @@ public final class DefinitionText {
         boolean defines = tokens.is(verb, "CREATE")
                 || tokens.is(verb, "ALTER")
                 || (tokens.is(verb, "RENAME") && !tokens.is(verb + 1, "TO"));
-        for (int at = verb + 1; defines && !tokens.isSymbol(verb - 1, '.') && !tokens.isEnd(at); at++) {
+        for (int at = verb + 1;
+                defines && !tokens.isSymbol(verb - 1, '.') && !tokens.isEnd(at) && at < verb + MAX_HEADER_TOKENS;
+                at++) {
             String word = tokens.get(at).upper();
             if (tokens.is(at, word)
                     && !tokens.isSymbol(at - 1, '=')

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 public final class Grants {
     private static final HintScanner HINTS = new HintScanner(List.of("grant", "revoke"));
     private static final Pattern VERBS = Pattern.compile("(?i)(?<![a-z_])(?:grant|revoke)\\b");
+    private static final int MAX_PARTS = 100;
     private static final String HOST = "SUBSTRING_INDEX(CURRENT_USER(),'@',-1)";
     private static final String USER = "LEFT(CURRENT_USER(),CHAR_LENGTH(CURRENT_USER())-CHAR_LENGTH(" + HOST + ")-1)";
     private static final String ACCOUNT = quoted(USER) + ",'@'," + quoted(HOST);
@@ -47,6 +48,7 @@ public final class Grants {
                 out.append(tokens.withoutComments(account, Math.min(options, tokens.endOfItem(account))))
                         .append(' ');
                 out.append(tokens.withoutComments(options, end)).append("; ");
+                TextTooLargeException.check(out);
             }
             out.append("END IF");
             copied = tokens.end(verb, end);
@@ -74,6 +76,7 @@ public final class Grants {
             if (current && !tokens.contains(at, end, "ON")) {
                 out.append(sql, copied, tokens.get(at).begin()).append(dynamic(tokens, at, end, literal));
                 copied = tokens.get(end - 1).end();
+                TextTooLargeException.check(out);
             }
             at = end;
         }
@@ -87,6 +90,7 @@ public final class Grants {
             if (tokens.is(at, "CURRENT_USER") || tokens.is(at, "CURRENT_ROLE")) {
                 parts.add(literal.apply(tokens.text(from, at) + " "));
                 parts.add(tokens.is(at, "CURRENT_USER") ? ACCOUNT : ROLE);
+                TextTooLargeException.check(parts.size(), MAX_PARTS, "accounts");
                 from = tokens.isSymbol(at + 1, '(') ? at + 3 : at + 1;
             }
         }

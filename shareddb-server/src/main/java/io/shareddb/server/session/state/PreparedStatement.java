@@ -38,6 +38,7 @@ public final class PreparedStatement {
     private final Statement statement;
     private byte @Nullable [] sql;
     private String template = "";
+    private List<String> cleanup = List.of();
     private final String database;
     private final int parameters;
     private final boolean attributes;
@@ -98,6 +99,15 @@ public final class PreparedStatement {
 
     public void template(String text) {
         template = text;
+    }
+
+    /** What its connection has to execute if an execution is interrupted. */
+    public List<String> cleanup() {
+        return cleanup;
+    }
+
+    public void cleanup(List<String> statements) {
+        cleanup = statements;
     }
 
     /** From now on connections prepare this text, one character for each byte. */

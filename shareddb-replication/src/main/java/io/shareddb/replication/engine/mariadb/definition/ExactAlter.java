@@ -76,6 +76,10 @@ final class ExactAlter {
         block.statement("DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN " + cleanup() + "; RESIGNAL; END");
         block.open("IF " + table.isTemporary() + " OR NOT " + table.has("tables", "table_type<>'VIEW'") + " THEN");
         block.dynamic(ownSettings + original);
+        if (staged.all().isEmpty() && !alter.addsNumbers()) {
+            block.open("ELSEIF " + table.isOrdered() + " THEN");
+            block.dynamic(allSettings + original);
+        }
         block.open("ELSE");
         block.when("NOT " + usesSequence(), this::lockIfPermitted);
         block.statement("SET shareddb_rows=" + table.isVersioned()

@@ -11,6 +11,9 @@ import java.util.function.Predicate;
 
 /** Asks the session for its {@link SessionFacts}, and leaves the rest to a {@link TextRewriter}. */
 public final class MariaDbDefinitionDialect implements DefinitionDialect {
+    /** The engine checks longer texts itself. */
+    private static final int MAX_PREPARED_BYTES = 256 << 10;
+
     @Override
     public boolean concerns(CharSequence sql) {
         return DefinitionText.mayDefine(sql) || Grants.mayBeIn(sql);
@@ -24,7 +27,8 @@ public final class MariaDbDefinitionDialect implements DefinitionDialect {
     public String question(String sql, boolean backslashEscapes) {
         String facts = SessionFacts.question(DefinitionText.of(sql, backslashEscapes), backslashEscapes);
         String prepared = computed(sql, backslashEscapes)
-                .map(first -> "HEX(CONVERT(" + first.expression() + " USING utf8mb4)),@@character_set_client")
+                .map(first -> "IF(LENGTH(" + first.expression() + ")>" + MAX_PREPARED_BYTES + ",NULL,HEX(CONVERT("
+                        + first.expression() + " USING utf8mb4))),@@character_set_client")
                 .orElse("NULL");
         return "SELECT BINARY CONVERT(CONCAT_WS(' '," + facts + "," + prepared + ") USING ascii) LIMIT 1";
     }

@@ -1,5 +1,7 @@
 package io.shareddb.replication.engine.mariadb.definition;
 
+import io.shareddb.replication.engine.parser.TextTooLargeException;
+
 /** The text of a compound statement, written from top to bottom. One thread. */
 final class SqlBlock {
     private final StringBuilder text = new StringBuilder(4_096);
@@ -10,6 +12,7 @@ final class SqlBlock {
     }
 
     static String literal(String text, boolean backslashEscapes) {
+        TextTooLargeException.check(text);
         String doubled = text.replace("'", "''");
         return "'" + (backslashEscapes ? doubled.replace("\\", "\\\\") : doubled) + "'";
     }
@@ -24,7 +27,7 @@ final class SqlBlock {
     }
 
     void statement(String sql) {
-        text.append(sql).append("; ");
+        TextTooLargeException.check(text.append(sql).append("; "));
     }
 
     /** Adds a statement that is parsed when its turn comes. Blocks permit {@code LOCK TABLES} in no other way. */

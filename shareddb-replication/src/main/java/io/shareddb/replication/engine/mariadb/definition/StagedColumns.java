@@ -5,6 +5,7 @@ import io.shareddb.replication.engine.parser.DefaultExpression;
 import io.shareddb.replication.engine.parser.DefaultExpression.Part;
 import io.shareddb.replication.engine.parser.DefaultExpression.Source;
 import io.shareddb.replication.engine.parser.NewColumn;
+import io.shareddb.replication.engine.parser.TextTooLargeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,9 +29,13 @@ final class StagedColumns {
             + " WHEN ? LIKE '%:%' THEN CONCAT(' TIMESTAMP''',CONVERT(? USING ascii),''' ')"
             + " ELSE CONCAT(' ',CONVERT(? USING ascii),' ') END";
 
+    private static final int MAX_COLUMNS = 64;
+    private static final int MAX_PARTS = 2_000;
+
     private final AlterTable alter;
     private final String prefix;
     private final List<NewColumn> columns = new ArrayList<>();
+    private final List<NewColumn> byRow;
 
     StagedColumns(AlterTable alter, String prefix) {
         this.alter = alter;
@@ -40,8 +45,16 @@ final class StagedColumns {
             NewColumn column = added.get(i);
             if (column.value().isOpen() || parts(Source.NAME).anyMatch(part -> column.isCalled(part.name()))) {
                 columns.add(0, column);
+                TextTooLargeException.check(columns.size(), MAX_COLUMNS, "computed columns");
+                TextTooLargeException.check(
+                        columns.stream()
+                                .mapToLong(one -> one.value().parts().size())
+                                .sum(),
+                        MAX_PARTS,
+                        "words in defaults");
             }
         }
+        byRow = columns.stream().filter(this::variesByRow).toList();
     }
 
     List<NewColumn> all() {
@@ -50,7 +63,7 @@ final class StagedColumns {
 
     /** Those whose values travel as changes of rows. The others have theirs in the text of a definition. */
     List<NewColumn> byRow() {
-        return columns.stream().filter(this::variesByRow).toList();
+        return byRow;
     }
 
     private boolean variesByRow(NewColumn column) {

@@ -1,6 +1,7 @@
 package io.shareddb.replication.engine.mariadb.definition;
 
 import io.shareddb.replication.engine.parser.DefinitionText;
+import io.shareddb.replication.engine.parser.TextTooLargeException;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -14,8 +15,11 @@ record TableFacts(String schema, String name) {
     /** In {@link #columns}: a column's name in backticks. */
     static final String QUOTED_COLUMN = "'`',REPLACE(column_name,'`','``'),'`'";
 
+    private static final int MAX_NAME_BYTES = 1_000;
+
     /** @param database empty for the session's */
     static TableFacts of(String database, String name, boolean backslashEscapes) {
+        TextTooLargeException.check(database.length() + (long) name.length(), MAX_NAME_BYTES, "bytes for a name");
         return new TableFacts(
                 database.isEmpty() ? "DATABASE()" : SqlBlock.literal(database, backslashEscapes),
                 SqlBlock.literal(name, backslashEscapes));

@@ -10,6 +10,7 @@ import io.shareddb.replication.engine.parser.DefinitionText.Placement;
 import io.shareddb.replication.engine.parser.DefinitionText.Rename;
 import io.shareddb.replication.engine.parser.DynamicSql;
 import io.shareddb.replication.engine.parser.Grants;
+import io.shareddb.replication.engine.parser.TextTooLargeException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,13 +45,14 @@ final class TextRewriter {
 
     private static final Pattern ON_PARTITIONS = Pattern.compile("(?i)^(?!.* PARTITION BY ).* PARTITION ");
 
+    private static final int MAX_RENAMES = 10_000;
     private static final Pattern ONLINE = Pattern.compile("(?i)^ALTER (IGNORE )?ONLINE | LOCK (= )?NONE\\b");
     private static final Pattern NEVER_COPIES = Pattern.compile("(?i) ALGORITHM (= )?(INPLACE|NOCOPY|INSTANT)\\b");
     private static final Refusal ONLINE_COPY = new Refusal(
             "LOCK=NONE on a partitioned table",
             "if the engine copies it, it keeps rows that others roll back; add ALGORITHM=INPLACE, or leave LOCK out");
     private static final Pattern LOCAL_HISTORY =
-            Pattern.compile("(?i) BIGINT [^,]*AS ROW START| BY SYSTEM_TIME LIMIT ");
+            Pattern.compile("(?i) BIGINT [^,]{0,100}AS ROW START| BY SYSTEM_TIME LIMIT ");
     private static final Refusal VERSIONING = new Refusal(
             "system versioning by transaction ids or with partitions by LIMIT",
             "each engine would keep another history; use TIMESTAMP(6) columns, and partitions by INTERVAL");
@@ -97,6 +99,7 @@ final class TextRewriter {
             Placement placement = Collections.max(List.of(outer, definition.placement()));
             out.append(text, copied, definition.begin()).append(definition(text, definition, placement, mentioned));
             copied = definition.end();
+            TextTooLargeException.check(out);
         }
         return out.append(text, copied, text.length()).toString();
     }
@@ -119,6 +122,7 @@ final class TextRewriter {
                 out.append(DynamicSqlGuard.around(expression, session.settings(), backslashEscapes));
             }
             copied = source.end();
+            TextTooLargeException.check(out);
         }
         return out.append(sql, copied, sql.length()).toString();
     }
@@ -127,6 +131,7 @@ final class TextRewriter {
     private String definition(
             String text, Definition definition, Placement placement, Set<DefinitionSetting> mentioned) {
         if (!definition.renames().isEmpty()) {
+            TextTooLargeException.check(definition.renames().size(), MAX_RENAMES, "tables");
             return renaming(definition.renames(), text.substring(definition.begin(), definition.end()), placement);
         }
         if (LOCAL_HISTORY.matcher(definition.code()).find()) {

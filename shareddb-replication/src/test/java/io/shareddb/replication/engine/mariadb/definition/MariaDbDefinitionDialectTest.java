@@ -1,12 +1,15 @@
 package io.shareddb.replication.engine.mariadb.definition;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.DefinitionDialect.Rewriting;
 import io.shareddb.replication.engine.mariadb.MariaDbFamily;
+import io.shareddb.replication.engine.parser.TextTooLargeException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -150,5 +153,31 @@ class MariaDbDefinitionDialectTest {
 
     private static String preparing(String text) {
         return USUAL + " " + HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8)) + " utf8mb4";
+    }
+
+    @Test
+    void textsThatWouldGrowWithoutBoundAreRefused() {
+        for (String sql : List.of(
+                "ALTER IGNORE TABLE t FORCE;".repeat(10_000),
+                "GRANT SELECT (" + "c,".repeat(20_000) + "c) ON t TO " + "a,".repeat(10_000) + "a",
+                "ALTER TABLE t " + "ADD c INT DEFAULT @a,".repeat(3_000))) {
+            assertThatThrownBy(() -> rewrite(sql, USUAL)).isInstanceOf(TextTooLargeException.class);
+        }
+    }
+
+    /** The engine says what is wrong with them. */
+    @Test
+    void textsThatBreakOffAnywhereAreRewrittenWithoutAFailure() {
+        String sql =
+                "CREATE PROCEDURE p() BEGIN SET STATEMENT a=1 FOR ALTER TABLE d.t WAIT 1 ADD (a INT DEFAULT NEXTVAL(s),"
+                        + " b INT DEFAULT NEXT VALUE FOR s), ADD c INT DEFAULT (RAND(@@a.b)) AFTER a; RENAME TABLE a.b TO c, d TO e;"
+                        + " GRANT r TO a, CURRENT_USER() WITH ADMIN OPTION; EXECUTE IMMEDIATE 'CREATE TABLE t CHARSET utf8'; END";
+        for (int end = 0; end <= sql.length(); end++) {
+            for (String rest : List.of("", "; ALTER TABLE t ADD n SERIAL", ")")) {
+                String text = sql.substring(0, end) + rest;
+                assertThat(DIALECT.question(text, true)).isNotEmpty();
+                assertThat(rewrite(text, "SINCE_11_2").refusal()).isEmpty();
+            }
+        }
     }
 }
