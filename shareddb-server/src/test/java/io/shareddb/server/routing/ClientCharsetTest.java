@@ -36,7 +36,9 @@ class ClientCharsetTest {
                 .rewrite(marked, true, "3-", table -> false)
                 .sql();
         byte[] bytes = ClientCharset.unmarkTrailingBytes(rewritten).getBytes(StandardCharsets.ISO_8859_1);
-        assertThat(new String(bytes, java)).contains("''" + character + "''").contains("shareddb_rows_");
+        assertThat(new String(bytes, java))
+                .contains("''" + character + "''")
+                .containsPattern("shareddb_\\p{XDigit}+_rows");
     }
 
     @Test
