@@ -8,7 +8,9 @@ import io.shareddb.server.cluster.SessionDefaults;
 import io.shareddb.server.proxy.config.ProxyConfig;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,7 @@ final class IdleTimeout {
     private long stuckSinceNanos;
     private long stuckBytes = -1;
     private Optional<Duration> global = Optional.empty(); // as the session began
+    private @Nullable Future<?> timer;
     private boolean watched; // a look at the session's own limit is due
 
     IdleTimeout(ProxySession session) {
@@ -79,7 +82,16 @@ final class IdleTimeout {
     }
 
     private void watchIn(Duration delay) {
-        session.channel().eventLoop().schedule(this::lookAtOwnLimit, delay.toMillis() + 1, TimeUnit.MILLISECONDS);
+        timer = session.channel()
+                .eventLoop()
+                .schedule(this::lookAtOwnLimit, delay.toMillis() + 1, TimeUnit.MILLISECONDS);
+    }
+
+    /** The session has ended. Its timer would keep it in memory. */
+    void close() {
+        if (timer != null) {
+            timer.cancel(false);
+        }
     }
 
     private void lookAtOwnLimit() {

@@ -435,6 +435,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         closed = true;
         boolean leavesNothing = leavesNothing();
         context.sessions().remove(this);
+        idleness.close();
         commands.close();
         writer.discard();
         stopWaiting();
