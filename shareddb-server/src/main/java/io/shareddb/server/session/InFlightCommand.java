@@ -193,6 +193,9 @@ final class InFlightCommand implements ResponseStream.Sink {
             session.seen(seq);
         }
         Statement statement = request.statement();
+        if (stateChanged && statement.kind() == Statement.Kind.OTHER && !statement.pins() && !statement.computes()) {
+            backend.restoresSettings(); // a definition that the leader's node has rewritten
+        }
         records = backend.route().local()
                 && (statement.setsGlobals() || statement.changesEvents())
                 && !ok.status().has(StatusFlag.MORE_RESULTS);

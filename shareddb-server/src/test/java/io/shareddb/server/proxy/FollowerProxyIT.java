@@ -1032,4 +1032,17 @@ class FollowerProxyIT {
             }
         }
     }
+
+    @Test
+    void aRewrittenDefinitionDoesNotTieItsSession() throws Exception {
+        try (Connection connection = follower.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("INSERT INTO t (a) VALUES ('x')");
+            statement.execute("ALTER TABLE t ADD u CHAR(36)" + (leaderEngine.isMariaDb() ? " DEFAULT (UUID())" : ""));
+            statement.execute("INSERT INTO t (a) VALUES ('y')");
+            statement.execute("SET @@shareddb_consistency = 'eventual'");
+
+            assertThat(where(connection)).isEqualTo("follower");
+        }
+    }
 }

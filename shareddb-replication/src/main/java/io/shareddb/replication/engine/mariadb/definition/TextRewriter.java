@@ -179,12 +179,11 @@ final class TextRewriter {
     /** What {@code SET STATEMENT} has to set besides, so that the session computes as appliers do. */
     private List<String> neutral(Definition definition, Placement placement, Set<DefinitionSetting> mentioned) {
         List<String> neutral = new ArrayList<>();
+        boolean runsLater = placement == Placement.NESTED || placement != definition.placement(); // stored, or prepared
         for (DefinitionSetting setting : session.settings()) {
             boolean mayDiffer = mentioned.contains(setting)
                     || (placement != Placement.NESTED && session.differs(setting))
-                    || (placement != Placement.FIRST
-                            && setting != DefinitionSetting.OLD_MODE
-                            && setting.shapes(definition.code()));
+                    || (runsLater && setting != DefinitionSetting.OLD_MODE && setting.shapes(definition.code()));
             if (mayDiffer && (!definition.copiesQuery() || setting.name().startsWith("INNODB"))) {
                 neutral.add(setting.variable() + "=DEFAULT");
             }
