@@ -22,6 +22,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -202,6 +203,33 @@ class DefinitionIT {
 
             assertThat(follower.query("SELECT * FROM d.t"))
                     .containsExactly(List.of("1", "0.333333333", "0.33", "0.3333"));
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
+    void aMemoryTableKeepsItsRowsWhenAFollowerRestarts(TestEngines.Choice choice) throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+            TestEngine leader = fixture.leader();
+            TestEngine follower = fixture.follower();
+            try (Connection session = leader.asClient()) {
+                run(session, "CREATE DATABASE d", "USE d");
+                define(
+                        fixture,
+                        session,
+                        "CREATE TABLE t (id INT, n INT, PRIMARY KEY (id) USING HASH, KEY (n) USING HASH)"
+                                + " ENGINE = MEMORY ROW_FORMAT = FIXED MAX_ROWS = 100");
+                run(session, "INSERT INTO t VALUES (1, 1)");
+                fixture.awaitApplied(follower);
+
+                follower.process().stop(Duration.ofSeconds(30));
+                follower.process().start();
+                fixture.follow(follower, fixture.relay());
+                run(session, "UPDATE t SET n = 2");
+            }
+            fixture.awaitApplied(follower);
+
+            assertThat(follower.value("SELECT n FROM d.t")).isEqualTo("2");
         }
     }
 

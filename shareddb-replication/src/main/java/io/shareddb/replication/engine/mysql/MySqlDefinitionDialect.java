@@ -9,6 +9,7 @@ import io.shareddb.replication.engine.parser.DefinitionText;
 import io.shareddb.replication.engine.parser.DefinitionText.Definition;
 import io.shareddb.replication.engine.parser.DefinitionText.Placement;
 import io.shareddb.replication.engine.parser.EarlierStatements;
+import io.shareddb.replication.engine.parser.MemoryTables;
 import io.shareddb.replication.engine.parser.TextTooLargeException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -73,6 +74,10 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
             Hazard real = hazardsOutsideRoutines(sql, backslashEscapes).get(Integer.parseInt(answer));
             return new Rewriting(sql, List.of(), Optional.of(real.refusal()));
         }
+        return Rewriting.to(withChecksInRoutines(MemoryTables.withInnoDb(sql, backslashEscapes), backslashEscapes));
+    }
+
+    private static String withChecksInRoutines(String sql, boolean backslashEscapes) {
         StringBuilder out = new StringBuilder(sql.length());
         int copied = 0;
         for (Definition definition : DefinitionText.of(sql, backslashEscapes)) {
@@ -86,7 +91,7 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
             copied = definition.end();
             TextTooLargeException.check(out);
         }
-        return Rewriting.to(out.append(sql, copied, sql.length()).toString());
+        return out.append(sql, copied, sql.length()).toString();
     }
 
     private static String signal(Refusal refusal) {

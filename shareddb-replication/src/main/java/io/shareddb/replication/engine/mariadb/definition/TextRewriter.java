@@ -10,6 +10,7 @@ import io.shareddb.replication.engine.parser.DefinitionText.Placement;
 import io.shareddb.replication.engine.parser.DefinitionText.Rename;
 import io.shareddb.replication.engine.parser.DynamicSql;
 import io.shareddb.replication.engine.parser.Grants;
+import io.shareddb.replication.engine.parser.MemoryTables;
 import io.shareddb.replication.engine.parser.TextTooLargeException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,6 +31,7 @@ import java.util.stream.Collectors;
  *   <li>MariaDB's binlog carries only some settings of the session, and its appliers ignore {@code SET STATEMENT}. So
  *       definitions are executed under the settings that appliers have.
  *   <li>{@code RENAME TABLE} reaches the binlog also for temporary tables, {@code ALTER TABLE … RENAME} does not.
+ *   <li>{@link MemoryTables} get InnoDB.
  * </ul>
  */
 final class TextRewriter {
@@ -83,8 +85,8 @@ final class TextRewriter {
         if (sql.startsWith(ExactAlter.BEGINNING)) {
             return sql;
         }
-        String named = Grants.withNames(
-                Grants.oneByOne(dynamicSql(sql, prepared), backslashEscapes), backslashEscapes, this::literal);
+        String durable = MemoryTables.withInnoDb(dynamicSql(sql, prepared), backslashEscapes);
+        String named = Grants.withNames(Grants.oneByOne(durable, backslashEscapes), backslashEscapes, this::literal);
         String text = session.differs(DefinitionSetting.OLD_MODE) && !mentions(sql, DefinitionSetting.OLD_MODE)
                 ? DefinitionText.withUtf8As(utf8(), named, backslashEscapes)
                 : named;
