@@ -233,6 +233,34 @@ class DefinitionIT {
         }
     }
 
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("io.shareddb.replication.engine.TestEngines#mariaDb")
+    void aFailedGrantMakesNoAccountAndHiddenTriggersDoNotFire(TestEngines.Choice choice) throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+            TestEngine leader = fixture.leader();
+            try (Connection session = leader.asClient()) {
+                run(session, "CREATE DATABASE d", "USE d", "CREATE TABLE t (id INT PRIMARY KEY, version INT)");
+                assertThat(attempt(fixture, session, "GRANT SELECT, RELOAD ON d.* TO app IDENTIFIED BY 'pw'"))
+                        .contains("GLOBAL PRIVILEGES");
+                assertThat(leader.query("SELECT user FROM mysql.user WHERE user = 'app'"))
+                        .as("an account that no follower has")
+                        .isEmpty();
+
+                define(fixture, session, "GRANT RELOAD ON *.* TO app IDENTIFIED BY 'pw'");
+                run(session, "GRANT SELECT, INSERT, UPDATE, CREATE, DROP, ALTER, LOCK TABLES ON d.* TO app");
+                run(session, "CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW SET NEW.version = OLD.version + 1");
+                run(session, "INSERT INTO t VALUES (1, 1)");
+                session.unwrap(JdbcConnection.class).changeUser("app", "pw");
+                String outcome = attempt(fixture, session, "ALTER TABLE d.t ADD u CHAR(36) DEFAULT (UUID())");
+
+                assertThat(outcome).matches("[^-]*( -- .*privilege TRIGGER.*)?"); // refused before 11.4
+                assertThat(leader.value("SELECT version FROM d.t"))
+                        .as("a trigger that the account cannot see")
+                        .isEqualTo("1");
+            }
+        }
+    }
+
     /** Ids that were rolled back are used up on the leader alone. */
     private static List<String> withoutCounters(List<String> content) {
         return content.stream()
@@ -284,7 +312,7 @@ class DefinitionIT {
                     "ALTER TABLE late ADD COLUMN serial CHAR(20) DEFAULT 'ä@b' COMMENT 'UUID()', AUTO_INCREMENT = 5",
                     "UPDATE late SET serial = LEFT('ALTER TABLE t ADD c INT AUTO_INCREMENT', 5)",
                     "ALTER TABLE late ALTER serial SET DEFAULT (USER())",
-                    "ALTER TABLE late DROP serial")) {
+                    "ALTER TABLE late DROP serial, ADD KEY (n), AUTO_INCREMENT 7")) {
                 run(session, "SET @s = " + Quoting.string(exact));
                 define(fixture, session, call);
             }

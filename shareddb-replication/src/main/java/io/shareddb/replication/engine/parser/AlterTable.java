@@ -117,7 +117,9 @@ public record AlterTable(
             items.add(added(tokens, name, to, conditional, settings));
         } else {
             boolean redefines = tokens.is(from, "MODIFY") || tokens.is(from, "CHANGE");
-            if (redefines || tokens.is(from, "ALTER")) {
+            boolean renames = tokens.is(from, "CHANGE") // only a column that the table has already
+                    && !tokens.get(name).upper().equals(tokens.get(name + 1).upper());
+            if ((redefines && !renames) || tokens.is(from, "ALTER")) {
                 DefaultExpression value = NewColumn.defaultIn(tokens, name, to, settings);
                 items.replaceAll(item -> withDefault(item, tokens.get(name).text(), value));
             }

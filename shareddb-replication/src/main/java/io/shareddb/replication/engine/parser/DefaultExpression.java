@@ -106,7 +106,7 @@ public record DefaultExpression(List<Part> parts) {
             return Source.SESSION;
         }
         if (!called) {
-            return word.chars().allMatch(Character::isDigit) ? Source.TEXT : Source.NAME;
+            return isNumber(word) || isUnitOrType(tokens, at) ? Source.TEXT : Source.NAME;
         }
         if (word.equals("RAND")) {
             return tokens.code(at + 2, tokens.closing(at + 1)).chars().allMatch(Character::isDigit)
@@ -114,6 +114,16 @@ public record DefaultExpression(List<Part> parts) {
                     : Source.ROW;
         }
         return BY_ROW.contains(word) || word.equals("DEFAULT") ? Source.ROW : Source.TEXT;
+    }
+
+    private static boolean isNumber(String word) {
+        return word.chars().allMatch(Character::isDigit);
+    }
+
+    /** As in {@code INTERVAL 1 DAY} and {@code AS DATE}. */
+    private static boolean isUnitOrType(StatementTokens tokens, int at) {
+        return tokens.is(at - 1, "AS")
+                || (tokens.is(at - 2, "INTERVAL") && isNumber(tokens.get(at - 1).text()));
     }
 
     private static int endOfPart(StatementTokens tokens, int at, Source source) {

@@ -19,7 +19,7 @@ public final class DynamicSql {
      */
     public static final String OPEN_ALTER = "(?is)ALTER\\s+(ONLINE\\s+)?(IGNORE\\s|.*\\bADD\\b("
             + "(\\s+(COLUMN|IF|NOT|EXISTS)\\b)*+\\s+\\S+\\s+SERIAL\\b(?!\\s*[(])"
-            + "|.*\\b(AUTO_INCREMENT\\b(?!\\s*=)"
+            + "|.*\\b(AUTO_INCREMENT\\b(?!\\s*[=\\d])"
             + "|DEFAULT\\b.*(" + DefaultExpression.pattern() + "))))";
 
     private static final Pattern OTHER_STATEMENT = Pattern.compile(

@@ -10,6 +10,10 @@ import java.util.regex.Pattern;
 public final class Grants {
     private static final HintScanner HINTS = new HintScanner(List.of("grant", "revoke"));
     private static final Pattern VERBS = Pattern.compile("(?i)(?<![a-z_])(?:grant|revoke)\\b");
+    private static final Pattern GLOBAL_PRIVILEGE = Pattern.compile("(?i) (RELOAD|SHUTDOWN|PROCESS|FILE|SUPER"
+            + "|REPLICATION|ADMIN|MONITOR|REPLAY|USER|TABLESPACE|DATABASES|SCHEMAS)\\b");
+    private static final String MISPLACED_PRIVILEGE = "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1221,"
+            + " MESSAGE_TEXT='Incorrect usage of DB GRANT and GLOBAL PRIVILEGES'";
     private static final int MAX_PARTS = 100;
     private static final String HOST = "SUBSTRING_INDEX(CURRENT_USER(),'@',-1)";
     private static final String USER = "LEFT(CURRENT_USER(),CHAR_LENGTH(CURRENT_USER())-CHAR_LENGTH(" + HOST + ")-1)";
@@ -24,10 +28,44 @@ public final class Grants {
     }
 
     /**
+     * {@code sql} with statements that are logged truly.
+     *
+     * @param literal makes a string literal of a text
+     */
+    public static String rewrite(String sql, boolean backslashEscapes, UnaryOperator<String> literal) {
+        String possible = withoutMisplacedPrivileges(sql, backslashEscapes);
+        return withNames(oneByOne(possible, backslashEscapes), backslashEscapes, literal);
+    }
+
+    /**
+     * {@code sql} with the engine's error in place of each grant of a global privilege on a database. The engine creates
+     * or changes the account before it notices, and logs nothing.
+     */
+    private static String withoutMisplacedPrivileges(String sql, boolean backslashEscapes) {
+        StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
+        StringBuilder out = new StringBuilder(sql.length());
+        int copied = 0;
+        for (int from = 0; from < tokens.size(); from = tokens.endOfStatement(from) + 1) {
+            int end = tokens.endOfStatement(from);
+            int verb = tokens.find(from, end, Set.of("GRANT", "REVOKE"));
+            int on = tokens.find(verb, end, Set.of("ON"));
+            int to = tokens.find(on, end, Set.of("TO"));
+            boolean onDatabase = to < end && tokens.isSymbol(to - 1, '*') && !tokens.isSymbol(to - 3, '*');
+            if (tokens.is(verb, "GRANT")
+                    && onDatabase
+                    && GLOBAL_PRIVILEGE.matcher(tokens.code(verb, on)).find()) {
+                out.append(sql, copied, tokens.get(verb).begin()).append(MISPLACED_PRIVILEGE);
+                copied = tokens.end(verb, end);
+            }
+        }
+        return out.append(sql, copied, sql.length()).toString();
+    }
+
+    /**
      * {@code sql} with one statement for each account. One that fails for its second account has changed the first, and
      * is not logged.
      */
-    public static String oneByOne(String sql, boolean backslashEscapes) {
+    private static String oneByOne(String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
         StringBuilder out = new StringBuilder(sql.length());
         int copied = 0;
@@ -60,10 +98,8 @@ public final class Grants {
      * Spells out {@code CURRENT_USER} and {@code CURRENT_ROLE} where roles are granted or revoked, by dynamic SQL. Such a
      * statement is logged without who executed it, so appliers stop, or give the role to a new anonymous account without
      * a password. {@code mariadb-dump --system=users} writes one.
-     *
-     * @param literal makes a string literal of a text
      */
-    public static String withNames(String sql, boolean backslashEscapes, UnaryOperator<String> literal) {
+    private static String withNames(String sql, boolean backslashEscapes, UnaryOperator<String> literal) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
         StringBuilder out = new StringBuilder(sql.length());
         int copied = 0;

@@ -58,7 +58,8 @@ public final class MemoryTables {
             int value = tokens.isSymbol(at + 1, '=') ? at + 2 : at + 1;
             boolean engine = tokens.is(at, "ENGINE")
                     && NAMES.contains(tokens.get(value).upper())
-                    && (value > at + 1 || !BEFORE_COLUMN.contains(tokens.get(at - 1).upper()));
+                    && (value > at + 1
+                            || !BEFORE_COLUMN.contains(tokens.get(at - 1).upper()));
             if (engine || (tokens.is(at, "ROW_FORMAT") && tokens.is(value, "FIXED"))) {
                 found.add(value);
             }

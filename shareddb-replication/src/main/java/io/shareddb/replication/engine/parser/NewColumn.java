@@ -56,6 +56,11 @@ public record NewColumn(
         if (begin >= to) {
             return DefaultExpression.NULL;
         }
+        int next = tokens.find(begin + 1, to, Set.of("DEFAULT"));
+        while (next + 1 < to && !tokens.is(next - 1, "SERIAL") && !tokens.is(next - 1, "COLLATE")) { // the last counts
+            begin = next + 1;
+            next = tokens.find(begin + 1, to, Set.of("DEFAULT"));
+        }
         int last = tokens.isSymbol(begin, '(') ? tokens.closing(begin) : begin;
         for (int at = begin; tokens.is(begin, "CASE") && at < to; at++) {
             last = tokens.is(at, "END") ? at : last;

@@ -34,6 +34,7 @@ final class ExactAlter {
     private static final int FEW_ROWS = 2_000;
 
     private static final int ACCESS_DENIED = 1044;
+    private static final int UNKNOWN_COLUMN = 1054;
     private static final Pattern WITHOUT_COPY = Pattern.compile("(?i)ALGORITHM[ =]+(INSTANT|NOCOPY|INPLACE)");
     private static final String COMMIT = "COMMIT AND NO CHAIN NO RELEASE";
     private static final String UNLOCK = "UNLOCK TABLES";
@@ -41,6 +42,8 @@ final class ExactAlter {
             + " add the column without it, fill it by UPDATE, then set the default";
     private static final String ORDER_RECIPE = "Shared DB cannot number these rows alike on all nodes:"
             + " create a new table with the key, fill it by INSERT ... SELECT, then rename it";
+    private static final String PRIVILEGE_RECIPE =
+            "Shared DB must know whether this table has triggers: grant the privilege TRIGGER on it to this account";
 
     private final AlterTable alter;
     private final String ownSettings;
@@ -53,14 +56,17 @@ final class ExactAlter {
     private final StagedColumns staged;
     private final SqlBlock block;
 
-    /** @param settings {@code SET STATEMENT … FOR} under which all engines compute the same; empty for none */
-    ExactAlter(Definition definition, String settings, boolean backslashEscapes) {
+    /**
+     * @param settings {@code SET STATEMENT … FOR} under which all engines compute the same; empty for none
+     * @param alwaysCopied the engine copies the table for any new column
+     */
+    ExactAlter(Definition definition, String settings, boolean alwaysCopied, boolean backslashEscapes) {
         alter = definition.alter().orElseThrow();
         ownSettings = definition.settings().isEmpty() ? "" : "SET STATEMENT " + definition.settings() + " FOR ";
         allSettings = settings;
         secondTable = (alter.database().isEmpty() ? "" : Quoting.name(alter.database()) + ".") + prefix + "_rows";
         table = TableFacts.of(alter.database(), alter.name(), backslashEscapes);
-        staged = new StagedColumns(alter, prefix);
+        staged = new StagedColumns(alter, prefix, alwaysCopied);
         block = new SqlBlock(backslashEscapes);
     }
 
@@ -68,7 +74,7 @@ final class ExactAlter {
     String text(String original) {
         block.statement(BEGINNING + " shareddb_counter BIGINT UNSIGNED");
         block.statement("DECLARE shareddb_list, shareddb_column LONGTEXT CHARSET utf8mb4");
-        block.statement("DECLARE shareddb_locked BOOL DEFAULT FALSE");
+        block.statement("DECLARE shareddb_locked, shareddb_sees_triggers BOOL DEFAULT FALSE");
         for (NewColumn column : staged.all()) {
             block.statement("DECLARE " + isNew(column) + " BOOL DEFAULT "
                     + (column.unlessExists() ? "NOT " + hasColumn(column.unquoted()) : "TRUE"));
@@ -194,15 +200,34 @@ final class ExactAlter {
     /** @param kept a condition on the columns whose values a second table takes over; others get their defaults */
     private void sendRows(Runnable byUpdate, String kept, String recipe) {
         block.when(table.isVersioned(), () -> block.refuse(recipe));
+        probeTriggerPrivilege();
         block.statement("SET shareddb_column=IF(" + cannotExchange() + ",NULL," + table.partitionColumn() + ")");
-        block.open("IF NOT " + table.hasTrigger("UPDATE") + " AND (shareddb_rows<" + FEW_ROWS + " OR " + table.hasKey()
+        block.open("IF NOT " + mayHaveTrigger("UPDATE") + " AND (shareddb_rows<" + FEW_ROWS + " OR " + table.hasKey()
                 + " OR (shareddb_column IS NULL AND " + table.has("statistics", "index_type='BTREE'") + ")) THEN");
         byUpdate.run();
         block.open("ELSEIF shareddb_column IS NOT NULL THEN");
         exchange(kept);
+        block.open("ELSEIF NOT shareddb_sees_triggers THEN");
+        block.refuse(PRIVILEGE_RECIPE);
         block.open("ELSE");
         block.refuse(recipe);
         block.statement("END IF");
+    }
+
+    /**
+     * Triggers are hidden from accounts without the privilege {@code TRIGGER}, which may come from a role. So this tries
+     * a trigger that cannot be created, and looks at the error.
+     */
+    private void probeTriggerPrivilege() {
+        block.statement("BEGIN DECLARE EXIT HANDLER FOR " + UNKNOWN_COLUMN + " SET shareddb_sees_triggers=TRUE");
+        block.statement("DECLARE EXIT HANDLER FOR SQLEXCEPTION SET shareddb_sees_triggers=FALSE");
+        block.dynamic("CREATE TRIGGER " + secondTable + " BEFORE UPDATE ON " + alter.table() + " FOR EACH ROW SET NEW."
+                + prefix + "_none=0");
+        block.statement("END");
+    }
+
+    private String mayHaveTrigger(String event) {
+        return "((NOT shareddb_sees_triggers) OR " + table.hasTrigger(event) + ")";
     }
 
     /** Columns with {@code ON UPDATE} keep their values. */
@@ -225,8 +250,7 @@ final class ExactAlter {
                 table.has("tables", "create_options REGEXP 'partitioned|_rows'"),
                 table.has("statistics", "index_type<>'BTREE'"),
                 table.hasForeignKey(),
-                "(VERSION() REGEXP '^(10|11[.][0-3])[.]' AND " + (sequences > 0 ? "TRUE" : table.hasTrigger("%"))
-                        + ")");
+                "(VERSION() REGEXP '^(10|11[.][0-3])[.]' AND " + (sequences > 0 ? "TRUE" : mayHaveTrigger("%")) + ")");
     }
 
     private void exchange(String kept) {

@@ -4,6 +4,7 @@ import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.parser.DefinitionText;
 import io.shareddb.replication.engine.parser.DefinitionText.Prepared;
 import io.shareddb.replication.engine.parser.Grants;
+import io.shareddb.replication.engine.parser.VersionComments;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -24,7 +25,8 @@ public final class MariaDbDefinitionDialect implements DefinitionDialect {
      * and the client's character set.
      */
     @Override
-    public String question(String sql, boolean backslashEscapes) {
+    public String question(String text, boolean backslashEscapes) {
+        String sql = VersionComments.asMariaDbReads(text, backslashEscapes);
         String facts = SessionFacts.question(DefinitionText.of(sql, backslashEscapes), backslashEscapes);
         String prepared = computed(sql, backslashEscapes)
                 .map(first -> "IF(LENGTH(" + first.expression() + ")>" + MAX_PREPARED_BYTES + ",NULL,HEX(CONVERT("
@@ -37,7 +39,7 @@ public final class MariaDbDefinitionDialect implements DefinitionDialect {
     public Rewriting rewrite(String sql, boolean backslashEscapes, String answer, Predicate<String> isTemporary) {
         String[] parts = answer.split(" ", -1);
         TextRewriter rewriter = new TextRewriter(SessionFacts.of(parts[0]), backslashEscapes, isTemporary);
-        Optional<Prepared> prepared = computed(sql, backslashEscapes);
+        Optional<Prepared> prepared = computed(VersionComments.asMariaDbReads(sql, backslashEscapes), backslashEscapes);
         if (prepared.isPresent() && parts.length == 3) {
             String text = new String(HexFormat.of().parseHex(parts[1]), StandardCharsets.ISO_8859_1);
             if (parts[2].startsWith("utf8") || text.chars().allMatch(letter -> letter < 0x80)) {

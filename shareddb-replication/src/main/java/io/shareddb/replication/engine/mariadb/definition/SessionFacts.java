@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine.mariadb.definition;
 
+import io.shareddb.replication.engine.parser.DefaultExpression.Source;
 import io.shareddb.replication.engine.parser.DefinitionSetting;
 import io.shareddb.replication.engine.parser.DefinitionText;
 import io.shareddb.replication.engine.parser.DefinitionText.Definition;
@@ -31,7 +32,9 @@ record SessionFacts(Set<String> words) {
         /** The first statement renames a temporary table; not known before 11.2. */
         RENAMES_TEMPORARY,
         /** One of the altered tables is. */
-        PARTITIONED
+        PARTITIONED,
+        /** One of the altered tables is copied for any new column. */
+        COPIES
     }
 
     static SessionFacts of(String answer) {
@@ -59,6 +62,9 @@ record SessionFacts(Set<String> words) {
             definition.alter().ifPresent(alter -> {
                 TableFacts table = TableFacts.of(alter.database(), alter.name(), backslashEscapes);
                 facts.add(when(table.isPartitioned(), Fact.PARTITIONED));
+                if (alter.columns().stream().anyMatch(column -> column.value().has(Source.RANDOM))) {
+                    facts.add(when(table.isAlwaysCopied(), Fact.COPIES));
+                }
                 if (definition.placement() == DefinitionText.Placement.FIRST && alter.dependsOnOrder()) {
                     String counts = alter.addsNumbers() ? " AND " + table.counter() + " IS NULL" : "";
                     facts.add(when(table.isOrdered() + counts, Fact.ORDERED));

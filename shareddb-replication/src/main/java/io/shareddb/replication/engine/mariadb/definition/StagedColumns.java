@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  */
 final class StagedColumns {
     /** Signs that the engine would copy the table, and so compute {@code RAND()} for each row. */
-    private static final Pattern COPIES = Pattern.compile("(?i)\\b(COPY|STORED|PERSISTENT|MODIFY|CHANGE)\\b");
+    private static final Pattern COPIES =
+            Pattern.compile("(?i)\\b(COPY|STORED|PERSISTENT|MODIFY|CHANGE|FOREIGN|CHECK|ENGINE|CONVERT)\\b");
 
     /** Yields a literal for the value at {@code ?}. Strings are hexadecimal, whatever their character set. */
     private static final String AS_LITERAL = "CASE WHEN ? IS NULL THEN ' NULL '"
@@ -37,7 +38,8 @@ final class StagedColumns {
     private final List<NewColumn> columns = new ArrayList<>();
     private final List<NewColumn> byRow;
 
-    StagedColumns(AlterTable alter, String prefix) {
+    /** @param alwaysCopied the engine copies the table whatever the statement says */
+    StagedColumns(AlterTable alter, String prefix, boolean alwaysCopied) {
         this.alter = alter;
         this.prefix = prefix;
         List<NewColumn> added = alter.columns();
@@ -54,7 +56,14 @@ final class StagedColumns {
                         "words in defaults");
             }
         }
-        byRow = columns.stream().filter(this::variesByRow).toList();
+        boolean copies = alwaysCopied
+                || parts(Source.ROW).findAny().isPresent()
+                || columns.stream()
+                        .map(NewColumn::value)
+                        .anyMatch(value -> value.has(Source.RANDOM) && value.has(Source.NAME))
+                || alter.items().stream()
+                        .anyMatch(item -> COPIES.matcher(item.text()).find());
+        byRow = columns.stream().filter(column -> variesByRow(column, copies)).toList();
     }
 
     List<NewColumn> all() {
@@ -66,18 +75,12 @@ final class StagedColumns {
         return byRow;
     }
 
-    private boolean variesByRow(NewColumn column) {
+    private boolean variesByRow(NewColumn column, boolean copies) {
         DefaultExpression value = column.value();
-        if (value.has(Source.ROW)
+        return value.has(Source.ROW)
                 || value.has(Source.SEQUENCE)
-                || value.parts().stream().anyMatch(part -> read(part).isPresent())) {
-            return true;
-        }
-        return value.has(Source.RANDOM)
-                && (value.has(Source.NAME)
-                        || parts(Source.ROW).findAny().isPresent()
-                        || alter.items().stream()
-                                .anyMatch(item -> COPIES.matcher(item.text()).find()));
+                || (value.has(Source.RANDOM) && copies)
+                || value.parts().stream().anyMatch(part -> read(part).isPresent());
     }
 
     Stream<Part> parts(Source source) {

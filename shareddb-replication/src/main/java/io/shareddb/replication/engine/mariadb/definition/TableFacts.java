@@ -51,6 +51,11 @@ record TableFacts(String schema, String name) {
         return has("partitions", "partition_name IS NOT NULL");
     }
 
+    /** Its engine adds no column in place. */
+    String isAlwaysCopied() {
+        return has("tables", "engine<>'InnoDB'");
+    }
+
     String isVersioned() {
         return has("tables", "table_type='SYSTEM VERSIONED'");
     }
@@ -77,7 +82,11 @@ record TableFacts(String schema, String name) {
         return has("columns", "column_default LIKE '%nextval(%'");
     }
 
-    /** @param event a pattern for {@code LIKE} */
+    /**
+     * Never true for an account without the privilege {@code TRIGGER}.
+     *
+     * @param event a pattern for {@code LIKE}
+     */
     String hasTrigger(String event) {
         return "EXISTS (SELECT 1 FROM information_schema.triggers WHERE event_object_schema=" + schema
                 + " AND event_object_table=" + name + " AND event_manipulation LIKE '" + event + "')";

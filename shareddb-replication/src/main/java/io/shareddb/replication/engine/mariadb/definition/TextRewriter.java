@@ -12,6 +12,7 @@ import io.shareddb.replication.engine.parser.DynamicSql;
 import io.shareddb.replication.engine.parser.Grants;
 import io.shareddb.replication.engine.parser.MemoryTables;
 import io.shareddb.replication.engine.parser.TextTooLargeException;
+import io.shareddb.replication.engine.parser.VersionComments;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -85,8 +86,14 @@ final class TextRewriter {
         if (sql.startsWith(ExactAlter.BEGINNING)) {
             return sql;
         }
+        String read = VersionComments.asMariaDbReads(sql, backslashEscapes);
+        String rewritten = statements(read, prepared, outer);
+        return rewritten.equals(read) ? sql : rewritten;
+    }
+
+    private String statements(String sql, Optional<String> prepared, Placement outer) {
         String durable = MemoryTables.withInnoDb(dynamicSql(sql, prepared), backslashEscapes);
-        String named = Grants.withNames(Grants.oneByOne(durable, backslashEscapes), backslashEscapes, this::literal);
+        String named = Grants.rewrite(durable, backslashEscapes, this::literal);
         String text = session.differs(DefinitionSetting.OLD_MODE) && !mentions(sql, DefinitionSetting.OLD_MODE)
                 ? DefinitionText.withUtf8As(utf8(), named, backslashEscapes)
                 : named;
@@ -147,7 +154,11 @@ final class TextRewriter {
                         + String.join(", ", neutral) + " FOR ";
         boolean ordered = placement == Placement.FIRST && session.holds(Fact.ORDERED);
         if (definition.alter().filter(alter -> alter.leavesOpen(ordered)).isPresent()) {
-            return exact(new ExactAlter(definition, settings, backslashEscapes), own, definition, placement);
+            return exact(
+                    new ExactAlter(definition, settings, session.holds(Fact.COPIES), backslashEscapes),
+                    own,
+                    definition,
+                    placement);
         }
         String spelled = DefinitionText.withUtf8As(utf8(), own, backslashEscapes);
         if (definition.settings().toLowerCase(Locale.ROOT).contains("sql_mode") && !definition.copiesQuery()) {
