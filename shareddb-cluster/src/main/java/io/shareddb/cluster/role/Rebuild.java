@@ -24,7 +24,14 @@ final class Rebuild {
     private final CommitHorizonCheck settlement;
     private final BackOff tries;
     private long stoppedAt = -1;
-    private boolean replayHelpsNot;
+    private Replay replay = Replay.FIRST;
+
+    /** When a replay of the history into an empty engine is tried, beside a copy. */
+    private enum Replay {
+        FIRST,
+        LAST,
+        NEVER
+    }
 
     Rebuild(RoleContext role, RolePlan plan, CommitHorizonCheck settlement) {
         this.role = role;
@@ -51,13 +58,13 @@ final class Rebuild {
     }
 
     /**
-     * The applier does not get beyond {@code seq}. If that is so after the history was replayed into an empty engine as
-     * well, it is not the content that is at fault: only a copy, which has that transaction behind it, helps.
+     * The applier does not get beyond {@code seq}. The history itself may be at fault, so a copy that has the next
+     * transaction comes first. The history is replayed only if no node gives one, and only once.
      */
     void requestForApplier(long seq, String reason) {
-        replayHelpsNot = seq == stoppedAt;
-        stoppedAt = seq;
         request(reason);
+        replay = seq == stoppedAt ? Replay.NEVER : Replay.LAST;
+        stoppedAt = seq;
     }
 
     /**
@@ -65,9 +72,9 @@ final class Rebuild {
      * history.
      */
     void requestForCrash(long seq, String reason) {
-        stoppedAt = seq;
-        replayHelpsNot = true;
         request(reason);
+        replay = Replay.NEVER;
+        stoppedAt = seq;
     }
 
     /** Requests it if {@code failure} says that the content is at fault. */
@@ -109,25 +116,30 @@ final class Rebuild {
         Engine running = wipe ? null : runner.engine();
         role.trouble().is(reason);
         boolean inNeed = tries.failures() >= role.settings().patience(); // nobody gave a copy for some time
-        boolean replay = !replayHelpsNot && canReplay(inNeed);
+        boolean replays =
+                switch (replay) {
+                    case FIRST -> canReplay(inNeed);
+                    case LAST -> (inNeed || !role.parts().reseed().possible()) && canReplay(inNeed);
+                    case NEVER -> false;
+                };
         Optional<FileCopies> files = // the engine may not get on with them
                 tries.failures() == 0 ? role.parts().engine().files() : Optional.empty();
         long minSeq = Math.min(stoppedAt + 1, role.parts().archive().committed().seq());
-        runner.reload(() -> load(running, replay, files, minSeq), this::ended);
+        runner.reload(() -> load(running, replays, files, minSeq), this::ended);
     }
 
     /**
      * Loads; blocks.
      *
      * @param running null: an empty one is to be started
-     * @param replay the relay will send everything to an empty engine
+     * @param replays the relay will send everything to an empty engine
      * @param files receives files; empty if rows are to be loaded
      * @param minSeq what the applier stopped at: other followers may be stuck before it as well
      */
-    private Engine load(@Nullable Engine running, boolean replay, Optional<FileCopies> files, long minSeq)
+    private Engine load(@Nullable Engine running, boolean replays, Optional<FileCopies> files, long minSeq)
             throws InterruptedException {
         EngineRunner runner = role.runner();
-        if (replay) {
+        if (replays) {
             return runner.wipeAndStart();
         }
         Loaded loaded = new Loaded(runner, running, files);

@@ -209,7 +209,9 @@ class NodeRoleContentTest {
         assertThat(node.thread.passUntil(() -> node.follows() && node.engine.applied.equals("0-1-3"), RoleFixture.LONG))
                 .as(node::describe)
                 .isTrue();
-        assertThat(node.engine.calls).containsSubsequence("wipe", "follow ", "load", "follow 0-1-3"); // replay first
+        assertThat(node.engine.calls)
+                .containsSubsequence("load", "follow 0-1-3")
+                .doesNotContain("follow "); // no replay
     }
 
     @Test
