@@ -24,6 +24,7 @@ import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.CopyForm;
 import io.shareddb.replication.snapshot.SnapshotSource;
 import io.shareddb.replication.tls.NodeTls;
+import io.undertow.io.UndertowOutputStream;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
@@ -178,7 +179,10 @@ public final class ClusterServer implements AutoCloseable {
     /** The receiver must not take what it has for the whole: the connection ends in the middle of the body. */
     private static void breakOff(HttpServerExchange exchange, Exception reason) {
         if (!exchange.isResponseStarted()) {
-            log.info("no copy for {}: {}", exchange.getSourceAddress(), reason.getMessage());
+            log.warn("no copy for {}: {}", exchange.getSourceAddress(), reason.getMessage());
+            if (exchange.getOutputStream() instanceof UndertowOutputStream unsent) {
+                unsent.resetBuffer(); // the beginning of the copy would make the reason unreadable
+            }
             throw new ProblemException(Problem.unavailable("the copy could not be begun: " + reason.getMessage()));
         }
         log.warn("copy for {} broke off: {}", exchange.getSourceAddress(), reason.toString());

@@ -390,6 +390,15 @@ class ClusterServerTest {
     }
 
     @Test
+    void copyThatFailsAtItsBeginningSaysWhy() {
+        source = Optional.of((out, progress) -> {
+            out.write(new byte[10]);
+            throw new IOException("cannot read the table m");
+        });
+        assertThatThrownBy(() -> client.open(donor, CopyForm.ROWS)).hasMessageContaining("cannot read the table m");
+    }
+
+    @Test
     void copyThatBreaksOffIsNotTakenForTheWhole() {
         source = Optional.of((out, progress) -> {
             out.write(new byte[200_000]);
