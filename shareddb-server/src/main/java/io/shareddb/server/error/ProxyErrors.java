@@ -175,7 +175,10 @@ public final class ProxyErrors {
                 "the leader changed or its engine was lost: the transaction was rolled back; try restarting it");
     }
 
-    /** What clients of a server say themselves when it ends; drivers take the connection for lost. */
+    /**
+     * For other nodes alone. A client gets no packet, as from a server that ends, and reports this error by itself;
+     * libmariadb would take the packet for a malformed one.
+     */
     public static ErrPacket connectionLost() {
         return new ErrPacket(
                 CONNECTION_LOST,

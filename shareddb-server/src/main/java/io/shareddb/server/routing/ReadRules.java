@@ -53,6 +53,7 @@ final class ReadRules {
             "INNODB_READ_ONLY",
             "OFFLINE_MODE",
             "EVENT_SCHEDULER",
+            "INNODB_STRICT_MODE",
             "SYNC_BINLOG",
             "INNODB_FLUSH_LOG_AT_TRX_COMMIT",
             "SERVER_ID",
@@ -172,13 +173,16 @@ final class ReadRules {
     /** To followers' engines all events are disabled. */
     private static boolean showsEvents(List<Token> tokens) {
         for (int i = 2; i < tokens.size(); i++) {
-            if (tokens.get(i - 1).isSymbol(".")
-                    && tokens.get(i).text().equalsIgnoreCase("EVENTS")
-                    && tokens.get(i - 2).text().equalsIgnoreCase("INFORMATION_SCHEMA")) {
+            if (tokens.get(i - 1).isSymbol(".") && isEventTable(tokens.get(i - 2), tokens.get(i))) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean isEventTable(Token database, Token table) {
+        return (table.text().equalsIgnoreCase("EVENTS") && database.text().equalsIgnoreCase("INFORMATION_SCHEMA"))
+                || (table.text().equalsIgnoreCase("EVENT") && database.text().equalsIgnoreCase("MYSQL"));
     }
 
     /** A table of {@code INFORMATION_SCHEMA} that shows what the session did before. */
@@ -228,8 +232,13 @@ final class ReadRules {
         };
     }
 
+    /** Only the leader's engine has the value that one server would have; {@code variable} is in upper case. */
+    static boolean differsOnFollowers(String variable) {
+        return LEADER_VARIABLES.contains(variable) || variable.contains("GTID");
+    }
+
     private static Target ofVariable(String name) {
-        if (name.startsWith("GLOBAL.") || LEADER_VARIABLES.contains(name) || name.contains("GTID")) {
+        if (name.startsWith("GLOBAL.") || differsOnFollowers(name)) {
             return Target.LEADER;
         }
         return LAST_VARIABLES.contains(name) ? Target.LAST : Target.NO_TABLES;

@@ -59,7 +59,7 @@ final class SessionMarks {
                 && tokens.size() > 4
                 && tokens.get(3).kind() == Token.Kind.STRING
                 && tokens.get(4).isSymbol(")");
-        boolean alone = tokens.size() == end
+        boolean alone = tokens.size() <= end + 1 // with an alias at most
                 || (tokens.size() == end + 2 && tokens.get(end).isWord("AS"));
         if (!alone || !(all || one) || !tokens.get(2).isSymbol("(")) {
             return Optional.empty();

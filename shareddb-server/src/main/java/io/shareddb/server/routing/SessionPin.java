@@ -72,4 +72,9 @@ public record SessionPin(Reason reason, String name) {
     public boolean clears(SessionPin other) {
         return reason == other.reason && (name.equals(ALL) || name.equals(other.name));
     }
+
+    /** The same where one of two names of a table may lack its database. */
+    boolean mayClear(SessionPin other) {
+        return clears(other) || (reason == other.reason && (name.endsWith(other.name) || other.name.endsWith(name)));
+    }
 }

@@ -64,9 +64,10 @@ final class SetRules {
         if (session && rest.size() > 1 && rest.get(1).isWord("TRANSACTION")) {
             boolean access = rest.stream().anyMatch(token -> token.isWord("READ") || token.isWord("WRITE"))
                     && rest.stream().anyMatch(token -> token.isWord("ONLY") || token.isWord("WRITE"));
-            boolean both = rest.stream().anyMatch(token -> token.isSymbol(","));
-            return Statement.of(Kind.SET, access ? Target.LEADER : Target.ANY)
-                    .about(both ? "TX,TX ACCESS" : access ? "TX ACCESS" : "TX");
+            if (rest.stream().anyMatch(token -> token.isSymbol(","))) {
+                return Statement.of(Kind.OTHER, Target.LEADER).about("TX,TX ACCESS"); // a reader takes the first alone
+            }
+            return Statement.of(Kind.SET, access ? Target.LEADER : Target.ANY).about(access ? "TX ACCESS" : "TX");
         }
         if (rest.size() > 1 && rest.get(0).isWord("GLOBAL") && rest.get(1).isWord("TRANSACTION")) {
             return Statement.of(Kind.OTHER, Target.LEADER).about(Statement.GLOBALS);
@@ -161,14 +162,16 @@ final class SetRules {
                 names.add(variable);
                 computed |= !isConstant(value) || variable.startsWith(TRACKERS) || IN_PARTS.contains(variable);
                 boolean on = variable.equals("AUTOCOMMIT") && value.size() == 1 && isOn(value.get(0));
-                target = LEADER_ONLY.contains(variable) && !on ? Target.LEADER : target;
+                boolean leadersDefault = value.get(0).isWord("DEFAULT") && ReadRules.differsOnFollowers(variable);
+                target = (LEADER_ONLY.contains(variable) && !on) || leadersDefault ? Target.LEADER : target;
             }
         }
         String detail = String.join(",", names);
         if (others || !leaves.isEmpty()) {
             return Statement.of(Kind.OTHER, Target.LEADER).leaving(leaves).about(detail);
         }
-        if (computed) {
+        boolean mixed = target == Target.LEADER && names.size() > 1; // a reader needs some of them, so not this text
+        if (computed || mixed) {
             return Statement.of(Kind.OTHER, ReadRules.worse(target, targetOfValues(tokens)))
                     .about(detail);
         }

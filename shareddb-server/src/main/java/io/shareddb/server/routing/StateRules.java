@@ -15,6 +15,9 @@ final class StateRules {
     private static final Set<Reason> CAN_END = EnumSet.of(
             Reason.TEMPORARY_TABLE, Reason.TABLE_LOCK, Reason.NAMED_LOCK, Reason.SETTING, Reason.NEXT_TRANSACTION);
 
+    /** A temporary sequence is a temporary table. */
+    private static final List<String> TABLE_WORDS = List.of("TABLE", "TABLES", "SEQUENCE");
+
     private StateRules() {}
 
     /** One whose first word is known to the classifier. */
@@ -101,7 +104,7 @@ final class StateRules {
             return plain.clearing(statementMark(tokens, 2));
         }
         int at = second.isWord("TEMPORARY") ? 2 : 1;
-        if (at >= tokens.size() || !tokens.get(at).isWord("TABLE")) {
+        if (at >= tokens.size() || TABLE_WORDS.stream().noneMatch(tokens.get(at)::isWord)) {
             return plain;
         }
         at++;

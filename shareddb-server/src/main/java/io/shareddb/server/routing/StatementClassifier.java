@@ -3,6 +3,7 @@ package io.shareddb.server.routing;
 import io.shareddb.server.routing.Statement.Kind;
 import io.shareddb.server.routing.Statement.Target;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -66,7 +67,9 @@ public final class StatementClassifier {
                     .leaving(SessionPin.Reason.ROUTINE);
         }
         if (statements.size() > 1) {
-            return together(statements.stream().map(StatementClassifier::one).toList());
+            List<Statement> each =
+                    statements.stream().map(StatementClassifier::one).toList();
+            return tokens.executableComments() ? together(each) : together(each).clearing(clearedInTheEnd(each));
         }
         Statement statement = one(statements.get(0));
         if (tokens.executableComments() && statement.kind() != Kind.OTHER) {
@@ -88,6 +91,19 @@ public final class StatementClassifier {
             }
         }
         return all.about(String.join(",", settings));
+    }
+
+    /** What is gone once all of them have succeeded. Nothing is sure behind a {@code USE}, or where unknown SQL runs. */
+    private static Set<SessionPin> clearedInTheEnd(List<Statement> statements) {
+        Set<SessionPin> cleared = new HashSet<>();
+        for (Statement statement : statements) {
+            if (statement.kind() == Kind.USE || statement.equals(Statement.UNKNOWN)) {
+                return Set.of();
+            }
+            cleared.addAll(statement.clears());
+            statement.leaves().forEach(left -> cleared.removeIf(pin -> pin.mayClear(left)));
+        }
+        return cleared;
     }
 
     static List<List<Token>> split(List<Token> tokens) {

@@ -430,6 +430,11 @@ final class InFlightCommand implements ResponseStream.Sink {
             session.losses().suspect(request);
             session.endAfterCommand();
         }
+        if (!backend.route().local() && ProxyErrors.isConnectionLost(error)) {
+            session.recorder().failed(request);
+            session.close(); // the client's driver reports that error by itself
+            return false;
+        }
         if (untouched && error.number() == ProxyErrors.SYNTAX) {
             session.state().unmark();
         } else if (untouched && !request.statement().callsRoutine()) {

@@ -89,9 +89,13 @@ final class LinkOpener {
         CommittedHistory history = context.cluster().history();
         long seq = link == ConnectionRole.READER && !view.writable() ? history.appliedSeq() : history.committedSeq();
         Attempt attempt = new Attempt(++attempts, address, route, engine, leader, login, chosen, first, seq);
-        context.pool()
-                .take(client.eventLoop(), address, route, login, chosen)
-                .ifPresentOrElse(kept -> renew(kept, attempt), () -> connect(attempt));
+        if (local && context.cluster().sessionDefaults().initConnect()) {
+            connect(attempt);
+        } else {
+            context.pool()
+                    .take(client.eventLoop(), address, route, login, chosen)
+                    .ifPresentOrElse(kept -> renew(kept, attempt), () -> connect(attempt));
+        }
         return true;
     }
 

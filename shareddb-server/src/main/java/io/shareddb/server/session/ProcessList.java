@@ -5,6 +5,7 @@ import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.server.access.SessionLogin;
+import io.shareddb.server.backend.Backend;
 import io.shareddb.server.cluster.LocalEngine;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -103,7 +104,7 @@ final class ProcessList {
         List<CompletableFuture<Optional<ProcessEntry>>> described = new ArrayList<>();
         for (ProxySession other : context.sessions().all()) {
             described.add(CompletableFuture.supplyAsync(
-                    other::describe, other.channel().eventLoop()));
+                    () -> entry(other), other.channel().eventLoop()));
         }
         String user = session.account().map(account -> account.user()).orElse("");
         return CompletableFuture.allOf(described.toArray(CompletableFuture[]::new))
@@ -112,6 +113,26 @@ final class ProcessList {
                         .filter(entry -> states.containsKey(0L) || entry.user().equals(user))
                         .map(entry -> entry.in(states.getOrDefault(entry.executedBy(), entry.state())))
                         .toList());
+    }
+
+    /** Empty before the login and after the end. On the event loop of {@code session}. */
+    private static Optional<ProcessEntry> entry(ProxySession session) {
+        Request request = session.current();
+        Optional<Backend> executing = session.executing();
+        String database = session.state().journal().database();
+        return session.account()
+                .filter(account -> !session.isClosed())
+                .map(account -> new ProcessEntry(
+                        session.id(),
+                        session.isPeer(),
+                        account.user(),
+                        session.clientAddress(),
+                        database.isEmpty() ? null : database,
+                        session.isDumping() ? "Binlog Dump" : request == null ? "Sleep" : "Query",
+                        session.millisInState(),
+                        request == null || executing.isPresent() ? "" : "Waiting for a node that can execute it",
+                        request == null ? null : ShownStatement.whole(request),
+                        executing.map(Backend::threadId).orElse(0L)));
     }
 
     private CompletionStage<Map<Long, String>> states() {

@@ -40,9 +40,7 @@ import io.shareddb.server.session.state.SessionConnections;
 import io.shareddb.server.session.state.SessionState;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,8 +63,6 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
 public final class ProxySession extends ChannelInboundHandlerAdapter implements Backend.Owner {
     private static final Logger log = LoggerFactory.getLogger(ProxySession.class);
-
-    private static final int KEPT_BYTES = 1_000;
 
     private final ProxyContext context;
     private final long id;
@@ -100,8 +96,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     private boolean closed;
     private boolean answered; // the last command is, and the next one has not begun
     private int writerRound = -1;
-    private String lastText = "";
-    private byte @Nullable [] lastPrepared;
+    private ShownStatement lastStatement = ShownStatement.NONE;
 
     public ProxySession(ProxyContext context, long id, Channel channel) {
         this.context = context;
@@ -242,6 +237,11 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
 
     boolean isClosed() {
         return closed;
+    }
+
+    /** The client reads the binlog. */
+    boolean isDumping() {
+        return dumping;
     }
 
     boolean isKilled() {
@@ -623,8 +623,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         done.release();
         PreparedStatement prepared = done.prepared();
         if (done.command() >= 0 && done.form() != null) {
-            lastPrepared = prepared == null ? null : prepared.sql();
-            lastText = bounded(done.text());
+            lastStatement = ShownStatement.of(done);
         }
         if (prepared != null
                 && done.command() != CommandCode.STMT_SEND_LONG_DATA
@@ -702,7 +701,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         if (failLogin(error)) {
             return;
         }
-        write(error, number);
+        if (peer || !ProxyErrors.isConnectionLost(error)) {
+            write(error, number);
+        }
         close();
     }
 
@@ -789,96 +790,22 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         kill();
     }
 
-    /** As {@code SHOW PROCESSLIST} shows it; empty before the login. */
-    Optional<ProcessEntry> describe() {
-        SessionLogin known = login;
-        if (known == null || closed) {
-            return Optional.empty();
-        }
+    /** The last statement that was answered. */
+    ShownStatement lastStatement() {
+        return lastStatement;
+    }
+
+    /** For how long it has had the command at hand, or has been idle. */
+    long millisInState() {
         Request request = current;
-        InFlightCommand executing = inFlight;
         long since = request == null ? idleness.lastActivityNanos() : request.startNanos();
-        String database = state.journal().database();
-        return Optional.of(new ProcessEntry(
-                id,
-                peer,
-                known.holder().account().user(),
-                client(known),
-                database.isEmpty() ? null : database,
-                dumping ? "Binlog Dump" : request == null ? "Sleep" : "Query",
-                Duration.ofNanos(System.nanoTime() - since).toMillis(),
-                request == null || executing != null ? "" : "Waiting for a node that can execute it",
-                request == null ? null : statementText(request),
-                executing == null ? 0 : executing.backend().threadId()));
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
     }
 
-    private static @Nullable String statementText(Request request) {
-        PreparedStatement prepared = request.prepared();
-        return text(prepared == null ? null : prepared.sql(), request.text());
-    }
-
-    /** @param sql one character for each byte */
-    private static @Nullable String text(byte @Nullable [] prepared, String sql) {
-        return ProcessEntry.info(prepared == null ? sql.getBytes(StandardCharsets.ISO_8859_1) : prepared);
-    }
-
-    private static String bounded(String text) {
-        return text.length() <= KEPT_BYTES ? text : text.substring(0, KEPT_BYTES);
-    }
-
-    static @Nullable String summary(Request request) {
-        PreparedStatement prepared = request.prepared();
-        return summary(prepared == null ? null : prepared.sql(), request.text());
-    }
-
-    /** The beginning of a statement. */
-    private static @Nullable String summary(byte @Nullable [] prepared, String sql) {
-        return text(
-                prepared == null ? null : Arrays.copyOf(prepared, Math.min(prepared.length, KEPT_BYTES)), bounded(sql));
-    }
-
-    /** As the management API shows it; empty before the login. */
-    Optional<SessionActivity> activity() {
+    /** The client's address and port; empty before the login. */
+    String clientAddress() {
         SessionLogin known = login;
-        if (known == null || closed) {
-            return Optional.empty();
-        }
-        Request request = current;
-        InFlightCommand executing = inFlight;
-        long now = System.nanoTime();
-        long since = request == null ? idleness.lastActivityNanos() : request.startNanos();
-        Backend working = executing == null ? links.at(ConnectionRole.WRITER) : executing.backend();
-        String database = state.journal().database();
-        return Optional.of(new SessionActivity(
-                id,
-                peer,
-                known.holder().account().user(),
-                client(known),
-                known.program(),
-                database.isEmpty() ? null : database,
-                phase(request, executing),
-                Duration.ofNanos(now - since).toMillis(),
-                request == null ? summary(lastPrepared, lastText) : summary(request),
-                List.copyOf(state.ties()),
-                state.inTransaction()
-                        ? Duration.ofNanos(now - state.transactionNanos()).toMillis()
-                        : -1,
-                working == null ? 0 : working.threadId(),
-                working != null && working.route().local()));
-    }
-
-    private static SessionActivity.Phase phase(@Nullable Request request, @Nullable InFlightCommand executing) {
-        if (request == null) {
-            return SessionActivity.Phase.IDLE;
-        }
-        if (executing == null) {
-            return SessionActivity.Phase.WAITING_FOR_NODE;
-        }
-        return executing.isHeld() ? SessionActivity.Phase.WAITING_FOR_LOG : SessionActivity.Phase.EXECUTING;
-    }
-
-    private String client(SessionLogin known) {
-        return channel.remoteAddress() instanceof InetSocketAddress remote
+        return known != null && channel.remoteAddress() instanceof InetSocketAddress remote
                 ? NetUtil.toSocketAddressString(known.holder().address().getHostAddress(), remote.getPort())
                 : "";
     }

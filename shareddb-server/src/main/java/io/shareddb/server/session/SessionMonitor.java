@@ -2,6 +2,9 @@ package io.shareddb.server.session;
 
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.server.access.Accounts;
+import io.shareddb.server.backend.Backend;
+import io.shareddb.server.backend.ConnectionRole;
+import io.shareddb.server.session.state.SessionState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,12 +27,49 @@ public final class SessionMonitor {
         List<CompletableFuture<Optional<SessionActivity>>> answers = new ArrayList<>();
         for (ProxySession session : sessions.all()) {
             answers.add(CompletableFuture.supplyAsync(
-                    session::activity, session.channel().eventLoop()));
+                    () -> activity(session), session.channel().eventLoop()));
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(all -> answers.stream()
                         .flatMap(answer -> answer.join().stream())
                         .toList());
+    }
+
+    /** Empty before the login and after the end. On the event loop of {@code session}. */
+    private static Optional<SessionActivity> activity(ProxySession session) {
+        Request request = session.current();
+        SessionState state = session.state();
+        Backend working = session.executing().orElse(session.links().at(ConnectionRole.WRITER));
+        String database = state.journal().database();
+        long transactionMillis = state.inTransaction()
+                ? Duration.ofNanos(System.nanoTime() - state.transactionNanos()).toMillis()
+                : -1;
+        return session.login()
+                .filter(login -> !session.isClosed())
+                .map(login -> new SessionActivity(
+                        session.id(),
+                        session.isPeer(),
+                        login.holder().account().user(),
+                        session.clientAddress(),
+                        login.program(),
+                        database.isEmpty() ? null : database,
+                        phase(request, session.inFlight()),
+                        session.millisInState(),
+                        (request == null ? session.lastStatement() : ShownStatement.of(request)).summary(),
+                        List.copyOf(state.ties()),
+                        transactionMillis,
+                        working == null ? 0 : working.threadId(),
+                        working != null && working.route().local()));
+    }
+
+    private static SessionActivity.Phase phase(@Nullable Request request, @Nullable InFlightCommand executing) {
+        if (request == null) {
+            return SessionActivity.Phase.IDLE;
+        }
+        if (executing == null) {
+            return SessionActivity.Phase.WAITING_FOR_NODE;
+        }
+        return executing.isHeld() ? SessionActivity.Phase.WAITING_FOR_LOG : SessionActivity.Phase.EXECUTING;
     }
 
     /** Whether some statement has been running for longer than {@code limit}. Cheap. */

@@ -32,7 +32,8 @@ final class SessionOrigin {
                 || history().filter(NodeHistory::recordsStatements).isEmpty()) {
             return;
         }
-        String text = statements.size() < MOST_STATEMENTS ? ProxySession.summary(request) : null;
+        String text =
+                statements.size() < MOST_STATEMENTS ? ShownStatement.of(request).summary() : null;
         statements.add(text == null ? "…" : TransactionDecoder.withoutCredentials(text));
     }
 

@@ -30,6 +30,8 @@ final class SessionVariableTracker {
     private static final String COLLATION = "collation_connection";
     /** {@code SET SESSION TRANSACTION ISOLATION LEVEL}; the engine reports it. */
     private static final String ISOLATION = "tx";
+    /** {@code SET SESSION TRANSACTION READ ONLY}, or {@code READ WRITE}. */
+    private static final String ACCESS_MODE = "tx access";
 
     /** {@code SET GLOBAL} leaves nothing in the session. */
     private static final String GLOBALS = "global";
@@ -207,6 +209,8 @@ final class SessionVariableTracker {
         }
         if (setting.equals(NAMES)) {
             unknown.add(COLLATION);
+        } else if (setting.equals(ACCESS_MODE)) {
+            unknown.add(session.context().engine().isMariaDb() ? "tx_read_only" : "transaction_read_only");
         } else if (VARIABLE.matcher(setting).matches()) {
             unknown.add(setting);
         } else if (!setting.equals(ISOLATION)) {

@@ -79,7 +79,7 @@ final class StatementRecorder {
     }
 
     private void remember(Request request, Execution execution, long connection, SlowStatement.Waits waits) {
-        String text = ProxySession.summary(request);
+        String text = ShownStatement.of(request).summary();
         if (text == null) {
             return;
         }

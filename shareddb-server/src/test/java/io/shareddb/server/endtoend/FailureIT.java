@@ -3,6 +3,7 @@ package io.shareddb.server.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mysql.cj.jdbc.exceptions.CommunicationsException;
 import io.shareddb.cluster.role.RoleSettings;
 import io.shareddb.replication.engine.EngineAccess;
 import java.io.IOException;
@@ -108,8 +109,7 @@ class FailureIT {
                     try (Connection connection = cluster.connect(node, "");
                             Statement statement = connection.createStatement()) {
                         assertThatThrownBy(() -> statement.execute(FatalStatement.READ))
-                                .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
-                                        .isEqualTo(2013));
+                                .isInstanceOf(CommunicationsException.class);
                     }
                 }
                 assertThat(fatal.endings()).isEqualTo(2);

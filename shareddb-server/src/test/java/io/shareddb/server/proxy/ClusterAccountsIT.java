@@ -183,6 +183,42 @@ class ClusterAccountsIT {
     }
 
     @Test
+    void initConnectCountsForEveryLogin() throws Exception {
+        Credentials plain = new Credentials("plain", "its password");
+        execute(
+                cluster.leaderPort(),
+                ROOT,
+                "CREATE USER plain IDENTIFIED BY 'its password'",
+                "GRANT SELECT ON test.* TO plain",
+                "SET GLOBAL init_connect = 'SET group_concat_max_len = 77'");
+        try {
+            awaitLogin(plain, true);
+            for (int port : cluster.ports()) {
+                for (int login = 0; login < 6; login++) { // later ones would get connections that were given back
+                    try (Connection connection = TestProxy.connect(port, plain, "")) {
+                        assertThat(ProxyEngine.value(connection, "SELECT @@group_concat_max_len"))
+                                .isEqualTo("77");
+                    }
+                }
+            }
+        } finally {
+            execute(cluster.leaderPort(), ROOT, "SET GLOBAL init_connect = DEFAULT", "DROP USER plain");
+        }
+    }
+
+    @Test
+    void followersShowTheLeadersStrictMode() throws Exception {
+        try (Connection connection = TestProxy.connect(cluster.followerPort(), ROOT, "");
+                Statement statement = connection.createStatement()) {
+            assertThat(ProxyEngine.value(connection, "SELECT @@innodb_strict_mode"))
+                    .isEqualTo("1");
+            statement.execute("SET innodb_strict_mode = DEFAULT");
+            assertThat(ProxyEngine.value(connection, "SELECT @@innodb_strict_mode"))
+                    .isEqualTo("1");
+        }
+    }
+
+    @Test
     void theGlobalWaitTimeoutEndsIdleSessionsOnEveryNode() throws Exception {
         try (Connection older = TestProxy.connect(cluster.leaderPort(), ROOT, "");
                 Statement statement = older.createStatement()) {

@@ -40,7 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A node that follows: two engines without replication between them, so that each answer tells where it came from.
@@ -1043,6 +1045,64 @@ class FollowerProxyIT {
             statement.execute("SET @@shareddb_consistency = 'eventual'");
 
             assertThat(where(connection)).isEqualTo("follower");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SET autocommit = 0, time_zone = '+03:00'",
+                "SET time_zone = '+03:00', sql_log_bin = 1",
+                "SET NAMES latin1, transaction_read_only = 0, time_zone = '+03:00'"
+            })
+    void readsGetWhatIsSetBesideASettingOfTheLeader(String sql) throws Exception {
+        try (Connection connection = follower.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+            statement.execute("SET autocommit = 1");
+
+            assertThat(ProxyEngine.value(connection, "SELECT CONCAT(name, @@time_zone) FROM where_am_i"))
+                    .isEqualTo("follower+03:00");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DO GET_LOCK('x', 0) | SELECT RELEASE_LOCK('x') released",
+                "DO GET_LOCK('x', 0); DO RELEASE_LOCK('x')",
+                "CREATE TEMPORARY TABLE own (a INT) | DROP TABLES own",
+                "DROP TEMPORARY TABLE IF EXISTS own; CREATE TEMPORARY TABLE own (a INT); DROP TEMPORARY TABLE own",
+                "LOCK TABLES t READ; SELECT * FROM t; UNLOCK TABLES",
+                "PREPARE s FROM 'SELECT 1'; EXECUTE s; DEALLOCATE PREPARE s",
+                "SET SESSION TRANSACTION READ WRITE; SELECT 1",
+                "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED, READ WRITE"
+            })
+    void aSessionThatHoldsNothingAnyMoreIsFree(String texts) throws Exception {
+        assertThat(whereAfter(texts)).isEqualTo("follower");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DROP TEMPORARY TABLE IF EXISTS own; CREATE TEMPORARY TABLE own (a INT)",
+                "DROP TEMPORARY TABLE IF EXISTS own; CREATE TEMPORARY TABLE test.own (a INT)",
+                "CREATE TEMPORARY TABLE own (a INT); /*!999999 DROP TABLE own */",
+                "USE other; CREATE TEMPORARY TABLE own (a INT); USE test; DROP TABLE IF EXISTS own",
+                "DO GET_LOCK('x', 0), GET_LOCK('x', 0); DO RELEASE_LOCK('x')"
+            })
+    void aSessionThatStillHoldsSomethingStaysWithTheLeader(String texts) throws Exception {
+        assertThat(whereAfter(texts)).isEqualTo("leader");
+    }
+
+    /** A bar separates the texts. */
+    private String whereAfter(String texts) throws SQLException {
+        try (Connection connection = follower.connect("&allowMultiQueries=true");
+                Statement statement = connection.createStatement()) {
+            for (String sql : texts.split(" \\| ", -1)) {
+                statement.execute(sql);
+            }
+            return where(connection);
         }
     }
 }

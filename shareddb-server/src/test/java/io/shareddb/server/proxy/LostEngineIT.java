@@ -2,6 +2,7 @@ package io.shareddb.server.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mysql.cj.jdbc.exceptions.CommunicationsException;
 import io.shareddb.server.endtoend.EngineChoice;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -26,8 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @SuppressWarnings("NullAway.Init") // by what is called before each engine
 @MethodSource("io.shareddb.server.endtoend.EngineChoice#present")
 class LostEngineIT {
-    private static final int CONNECTION_LOST = 2013;
-
     @TempDir
     static Path directory;
 
@@ -117,7 +116,9 @@ class LostEngineIT {
 
     private static void assertLost(UnderWay one) throws Exception {
         SQLException told = failure(one);
-        assertThat(told.getErrorCode()).as(one.what() + ": " + told).isEqualTo(CONNECTION_LOST);
+        assertThat((Throwable) told)
+                .as(one.what())
+                .isInstanceOf(CommunicationsException.class); // no packet, as from one server
         assertThat(told.getSQLState()).isEqualTo("08S01");
     }
 

@@ -309,7 +309,6 @@ class StatementClassifierTest {
     @CsvSource(delimiter = '|', textBlock = """
                     SET NAMES utf8mb4 COLLATE utf8mb4_bin                       | ANY    | NAMES
                     SET autocommit = 1, NAMES utf8mb4                           | ANY    | AUTOCOMMIT,NAMES
-                    SET NAMES utf8mb4, autocommit = 0                           | LEADER | NAMES,AUTOCOMMIT
                     SET character_set_results = NULL                            | ANY    | CHARACTER_SET_RESULTS
                     SET SESSION sql_mode = 'ANSI', @@session.time_zone = '+0:00' | ANY   | SQL_MODE,TIME_ZONE
                     SET @@lock_wait_timeout := -1;                              | ANY    | LOCK_WAIT_TIMEOUT
@@ -330,6 +329,8 @@ class StatementClassifierTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
                     SET sql_mode = CONCAT(@@sql_mode, ',ANSI'), NAMES utf8mb4   | ANY    | SQL_MODE,NAMES
+                    SET NAMES utf8mb4, autocommit = 0                           | LEADER | NAMES,AUTOCOMMIT
+                    SET innodb_strict_mode = DEFAULT                            | LEADER | INNODB_STRICT_MODE
                     SET autocommit = 1 - @@autocommit                           | LEADER | AUTOCOMMIT
                     SET lock_wait_timeout = @@GLOBAL.lock_wait_timeout          | LEADER | LOCK_WAIT_TIMEOUT
                     SET sql_mode = my_function()                                | LEADER | SQL_MODE
