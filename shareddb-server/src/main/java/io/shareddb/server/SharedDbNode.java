@@ -406,7 +406,7 @@ public final class SharedDbNode implements AutoCloseable {
     }
 
     /**
-     * Waits until clients can read from this node and a leader is known.
+     * Waits until clients can read from this node and a leader is known. A node that is elected must take writes too.
      *
      * @throws TimeoutException if that takes longer, saying what the node waits for
      * @throws IllegalStateException if the node failed
@@ -428,7 +428,8 @@ public final class SharedDbNode implements AutoCloseable {
 
     private boolean ready() {
         NodeStatus now = status();
-        boolean serving = now.state() == NodeState.LEADING ? now.writable() : now.state() == NodeState.FOLLOWING;
+        boolean elected = now.state() == NodeState.LEADING || own.id().equals(now.leader());
+        boolean serving = elected ? now.writable() : now.state() == NodeState.FOLLOWING;
         return serving && (now.readable() || witness()) && now.leader() != null;
     }
 
