@@ -49,10 +49,10 @@ class UpIT {
     @Test
     void dataIsThereAgainAfterAStopAndAStart() throws Exception {
         cluster.awaitReady();
-        Poll.until("the table is printed", Duration.ofSeconds(30), () -> cluster.outputText()
-                .contains("Ready after"));
+        Poll.until("the last line is printed", Duration.ofSeconds(30), () -> cluster.outputText()
+                .contains("reset-password"));
         assertThat(cluster.outputText())
-                .contains("node1", "node2", "node3", "LEADING", "FOLLOWING", "mariadb -h 127.0.0.1 -P ")
+                .contains("Ready after", "node1", "node2", "node3", "LEADING", "FOLLOWING", "mariadb -h 127.0.0.1 -P ")
                 .doesNotContain(Cluster.PASSWORD);
         write("kept", 1);
         assertStatusCommands();
