@@ -198,8 +198,9 @@ run() { # target, workload, threads, command, seconds, further options of sysben
     --threads="$3" --time="$5" --report-interval=0 --percentile=50 "${@:6}" "$4"
 }
 settle() { # until nobody works off what an earlier target left behind: replicas that are late would take the next one's processors
-  python3 - <<'PY'
-import time
+  python3 - "${baseline:+2}" <<'PY'
+import sys, time
+clusters = int(sys.argv[1] or 1) # idle ones take some time too
 def busy():
     with open("/proc/stat") as file:
         times = [int(time) for time in file.readline().split()[1:9]]
@@ -208,7 +209,7 @@ for _ in range(120):
     before = busy()
     time.sleep(0.5)
     after = busy()
-    if after[0] - before[0] < 0.15 * (after[1] - before[1]):
+    if after[0] - before[0] < 0.15 * clusters * (after[1] - before[1]):
         break
 PY
 }
