@@ -93,7 +93,7 @@ public final class StatementClassifier {
         return all.about(String.join(",", settings));
     }
 
-    /** What is gone once all of them have succeeded. Nothing is sure behind a {@code USE}, or where unknown SQL runs. */
+    /** What is gone once all of them have succeeded. Nothing is sure beside {@code USE} or unknown SQL. */
     private static Set<SessionPin> clearedInTheEnd(List<Statement> statements) {
         Set<SessionPin> cleared = new HashSet<>();
         for (Statement statement : statements) {

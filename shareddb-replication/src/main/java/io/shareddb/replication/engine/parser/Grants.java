@@ -38,8 +38,8 @@ public final class Grants {
     }
 
     /**
-     * {@code sql} with the engine's error in place of each grant of a global privilege on a database. The engine creates
-     * or changes the account before it notices, and logs nothing.
+     * {@code sql} with the engine's error in place of each grant of a global privilege on a database. The engine
+     * creates or changes the account before it notices, and logs nothing.
      */
     private static String withoutMisplacedPrivileges(String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);

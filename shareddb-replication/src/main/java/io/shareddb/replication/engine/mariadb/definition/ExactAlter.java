@@ -215,8 +215,8 @@ final class ExactAlter {
     }
 
     /**
-     * Triggers are hidden from accounts without the privilege {@code TRIGGER}, which may come from a role. So this tries
-     * a trigger that cannot be created, and looks at the error.
+     * Triggers are hidden from accounts without the privilege {@code TRIGGER}, which may come from a role. So this
+     * tries a trigger that cannot be created, and looks at the error.
      */
     private void probeTriggerPrivilege() {
         block.statement("BEGIN DECLARE EXIT HANDLER FOR " + UNKNOWN_COLUMN + " SET shareddb_sees_triggers=TRUE");
