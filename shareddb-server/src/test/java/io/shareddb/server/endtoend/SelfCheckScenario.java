@@ -134,15 +134,19 @@ record SelfCheckScenario(Cluster cluster, EngineChoice engine, Path directory) {
                 "CREATE TABLE a (id INT PRIMARY KEY)",
                 "CREATE TABLE b LIKE a",
                 "INSERT INTO a VALUES (1)",
-                "INSERT INTO b VALUES (1)",
-                """
-                CREATE PROCEDURE migrate() BEGIN
-                  SET div_precision_increment = 12;
-                  ALTER TABLE a ADD third VARCHAR(40) DEFAULT (id / 3);
-                  ALTER TABLE b ADD third VARCHAR(40) AS (id / 3) STORED;
-                  RENAME TABLE b TO c;
-                END""",
-                "CALL migrate()");
+                "INSERT INTO b VALUES (1)");
+        try (Connection direct = cluster.connectEngine(former); // as in an adopted database: nothing rewrites it
+                Statement statement = direct.createStatement()) {
+            statement.execute("USE checked");
+            statement.execute("""
+                    CREATE PROCEDURE migrate() BEGIN
+                      SET div_precision_increment = 12;
+                      ALTER TABLE a ADD third VARCHAR(40) DEFAULT (id / 3);
+                      ALTER TABLE b ADD third VARCHAR(40) AS (id / 3) STORED;
+                      RENAME TABLE b TO c;
+                    END""");
+        }
+        execute("CALL migrate()");
         cluster.switchover();
         awaitAllHealthy();
         assertThat(api().send("PATCH", "/v1/config", "{'CHECK_DDL_DELAY':'1s'}").status())
