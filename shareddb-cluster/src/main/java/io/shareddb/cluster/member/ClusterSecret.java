@@ -2,6 +2,9 @@ package io.shareddb.cluster.member;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.crypto.generators.SCrypt;
@@ -12,7 +15,8 @@ import org.bouncycastle.crypto.generators.SCrypt;
  *
  * <p>People choose secrets, and a listener may try guesses on what nodes prove to each other. So the key comes from
  * scrypt, which makes each guess slow, with the cluster's name as the salt, which makes guesses for one cluster
- * worthless for others.
+ * worthless for others. A secret of the form {@code key:} and 64 hexadecimal digits declares itself a random 256-bit
+ * key. Such a key cannot be guessed, so HKDF-Extract replaces scrypt and the node starts faster.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc7914">RFC 7914 (scrypt)</a>
  * @see <a href="https://www.rfc-editor.org/rfc/rfc5869">RFC 5869 (HKDF), with SHA-256</a>
@@ -43,11 +47,13 @@ public final class ClusterSecret {
     private static final int PASSES = 5;
     private static final int KEY_BYTES = 32;
 
+    private static final Pattern RANDOM_KEY = Pattern.compile("key:[0-9a-f]{64}");
+
     private final byte[] pseudoRandomKey;
 
     /**
-     * Takes the secret that all nodes were given. Takes some tenths of a second of a processor: call it once, and not
-     * on an event loop.
+     * Takes the secret that all nodes were given. Unless it is a random key, this takes some tenths of a second of a
+     * processor: call it once, and not on an event loop.
      *
      * @param secret at least one character; the longer and the more random, the better
      * @param clusterName the same on all nodes
@@ -56,13 +62,18 @@ public final class ClusterSecret {
         if (secret.isEmpty()) {
             throw new IllegalArgumentException("cluster secret: empty (expected: at least one character)");
         }
-        pseudoRandomKey = SCrypt.generate(
-                secret.getBytes(StandardCharsets.UTF_8),
-                (SALT_PREFIX + clusterName).getBytes(StandardCharsets.UTF_8),
-                COST,
-                BLOCK_SIZE,
-                PASSES,
-                KEY_BYTES);
+        byte[] text = secret.getBytes(StandardCharsets.UTF_8);
+        byte[] salt = (SALT_PREFIX + clusterName).getBytes(StandardCharsets.UTF_8);
+        pseudoRandomKey = RANDOM_KEY.matcher(secret).matches()
+                ? hmacSha256(salt, text)
+                : SCrypt.generate(text, salt, COST, BLOCK_SIZE, PASSES, KEY_BYTES);
+    }
+
+    /** Returns a new secret that is a random key. */
+    public static String generate(SecureRandom random) {
+        byte[] key = new byte[KEY_BYTES];
+        random.nextBytes(key);
+        return "key:" + HexFormat.of().formatHex(key);
     }
 
     /** 32 bytes, the same on every node with this secret; a fresh copy. */

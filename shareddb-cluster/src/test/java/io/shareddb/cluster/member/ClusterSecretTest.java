@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.cluster.member.ClusterSecret.Purpose;
+import java.security.SecureRandom;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
@@ -34,5 +35,16 @@ class ClusterSecretTest {
     @Test
     void mustNotBeEmpty() {
         assertThatThrownBy(() -> new ClusterSecret("", "shop")).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    /** The expected key was computed with Python's hmac module, following RFC 5869. */
+    @Test
+    void aRandomKeyIsExpandedWithHkdfAlone() {
+        ClusterSecret secret = new ClusterSecret("key:" + "0123456789abcdef".repeat(4), "shop");
+
+        assertThat(secret.key(ClusterSecret.Purpose.PEER_LOGIN))
+                .asHexString()
+                .isEqualToIgnoringCase("112e35a088e2f4fe9f3f7d2168b9662aeb14b351950146193360ce5163e4916b");
+        assertThat(ClusterSecret.generate(new SecureRandom())).matches("key:[0-9a-f]{64}");
     }
 }

@@ -1,5 +1,6 @@
 package io.shareddb.server.layout;
 
+import io.shareddb.cluster.member.ClusterSecret;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,7 +11,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
 
@@ -20,7 +20,6 @@ import java.util.Set;
  */
 public final class ClusterSecretFile {
     private static final String NAME = "cluster.secret";
-    private static final int SECRET_BYTES = 32;
 
     private ClusterSecretFile() {}
 
@@ -36,9 +35,7 @@ public final class ClusterSecretFile {
     public static Path findOrMake(Path directory) throws IOException {
         Path file = directory.resolve(NAME);
         if (!Files.exists(file)) {
-            byte[] secret = new byte[SECRET_BYTES];
-            new SecureRandom().nextBytes(secret);
-            write(file, HexFormat.of().formatHex(secret) + "\n");
+            write(file, ClusterSecret.generate(new SecureRandom()) + "\n");
         }
         return file;
     }
