@@ -84,7 +84,10 @@ final class ClusterMember implements AutoCloseable {
 
     private static final int HEARTBEATS_PER_TIMEOUT = 5;
 
-    /** What is to be kept short is kept in smaller pieces. */
+    /** The log deletes whole segments, so the retention size must hold several. */
+    private static final int MIN_SEGMENTS = 8;
+
+    /** The retention size in bytes below which segments are smaller and markers more frequent. */
     private static final long SHORT_LOG = 1_000_000_000;
 
     private static final Duration TRY_TO_LEAVE = Duration.ofSeconds(10);
@@ -303,7 +306,9 @@ final class ClusterMember implements AutoCloseable {
                 .withTimes(leaderTimeout.dividedBy(HEARTBEATS_PER_TIMEOUT), leaderTimeout);
         LogSettings settings = config.storage().logBytes() >= SHORT_LOG
                 ? usual
-                : usual.withSegmentBytes(usual.segmentBytes() / 4).withMarkerEvery(usual.markerEvery() / 10);
+                : usual.withSegmentBytes((int) Math.min(
+                                usual.segmentBytes() / 4, config.storage().logBytes() / MIN_SEGMENTS))
+                        .withMarkerEvery(usual.markerEvery() / 10);
         return RaftReplicatedLog.open(settings, layout.log(), transport);
     }
 

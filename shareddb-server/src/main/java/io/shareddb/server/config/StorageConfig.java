@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /** The rules of the settings that say what a node may take of its disk. Stateless. */
 final class StorageConfig {
-    private static final long MIN_LOG_BYTES = 128_000_000; // two files
+    private static final long MIN_LOG_BYTES = 16_000_000; // eight segments of 2 MB
     private static final long MIN_REFUSE_BYTES = 128_000_000; // less, and the log's next file may not fit
 
     private StorageConfig() {}

@@ -273,7 +273,7 @@ class NodeConfigTest {
         Path made = ClusterSecretFile.findOrMake(directory);
         String secret = Files.readString(made).strip();
         alone.put("PEERS", "db2");
-        assertThat(secret).matches("[0-9a-f]{64}");
+        assertThat(secret).matches("key:[0-9a-f]{64}");
         assertThat(Files.getPosixFilePermissions(made))
                 .containsExactlyInAnyOrder(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
         assertThat(ClusterSecretFile.findOrMake(directory)).hasContent(secret);
@@ -294,7 +294,7 @@ class NodeConfigTest {
         environment.put("DISK_WARN", "500MB");
         assertThat(problems(environment))
                 .containsExactlyInAnyOrder(
-                        "LOG_RETENTION_SIZE: 4G (expected: at least 128MB, written as 500MB, 10GB or 2TB)",
+                        "LOG_RETENTION_SIZE: 4G (expected: at least 16MB, written as 500MB, 10GB or 2TB)",
                         "DISK_WARN: 500MB (expected: at least DISK_REFUSE, which is 700MB)");
     }
 
