@@ -5,23 +5,21 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.EventLoopGroup;
+import io.shareddb.protocol.transport.EventLoops;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Servers and clients on real sockets of this machine. Thread-safe; close ends all of them. */
 public final class Loopback implements AutoCloseable {
-    private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
+    private final EventLoopGroup group = EventLoops.start(2, "test");
 
     /** A server that prepares each connection's pipeline with {@code initializer}; listens on a free port. */
     public InetSocketAddress serve(Consumer<ChannelPipeline> initializer) {
         Channel server = new ServerBootstrap()
                 .group(group)
-                .channel(NioServerSocketChannel.class)
+                .channel(EventLoops.serverChannel(group))
                 .childHandler(initializer(initializer))
                 .bind("127.0.0.1", 0)
                 .syncUninterruptibly()
@@ -32,7 +30,7 @@ public final class Loopback implements AutoCloseable {
     public Channel connect(InetSocketAddress address, Consumer<ChannelPipeline> initializer) {
         return new Bootstrap()
                 .group(group)
-                .channel(NioSocketChannel.class)
+                .channel(EventLoops.clientChannel(group))
                 .handler(initializer(initializer))
                 .connect(address)
                 .syncUninterruptibly()

@@ -2,9 +2,12 @@ package io.shareddb.protocol.transport;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
@@ -19,6 +22,7 @@ import io.netty.channel.unix.DomainSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.util.concurrent.Executor;
 
 /**
  * Event loops for TCP, and the channels that fit them: Linux's epoll where Netty's native library is on the class path
@@ -39,7 +43,31 @@ public final class EventLoops {
         return new MultiThreadIoEventLoopGroup(
                 threads,
                 new DefaultThreadFactory(name, true),
-                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
+            @Override
+            protected IoEventLoop newChild(Executor executor, IoHandlerFactory factory, Object... unused) {
+                return new ClosingLoop(this, executor, factory);
+            }
+        };
+    }
+
+    /**
+     * A loop that closes its channels whenever it shuts down. Netty 4.2's own loop omits that if a shutdown without a
+     * quiet period begins while it runs a task, which leaks the sockets and their buffers.
+     */
+    private static final class ClosingLoop extends SingleThreadIoEventLoop {
+        ClosingLoop(IoEventLoopGroup group, Executor executor, IoHandlerFactory factory) {
+            super(group, executor, factory);
+        }
+
+        @Override
+        protected boolean confirmShutdown() {
+            if (!isShuttingDown()) {
+                return false;
+            }
+            ioHandler().prepareToDestroy();
+            return super.confirmShutdown();
+        }
     }
 
     /** What listens on such loops, which need not be ours. */

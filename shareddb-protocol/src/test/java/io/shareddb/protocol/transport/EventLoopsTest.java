@@ -2,12 +2,16 @@ package io.shareddb.protocol.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -32,5 +36,22 @@ class EventLoopsTest {
         } finally {
             loops.shutdownGracefully(0, 0, TimeUnit.SECONDS).awaitUninterruptibly();
         }
+    }
+
+    @Test
+    void aShutdownThatBeginsDuringATaskClosesEveryChannel() {
+        EventLoopGroup loops = EventLoops.start(1, "test");
+        Channel listening = new ServerBootstrap()
+                .group(loops)
+                .channel(EventLoops.serverChannel(loops))
+                .childHandler(new ChannelInboundHandlerAdapter())
+                .bind(InetAddress.getLoopbackAddress(), 0)
+                .syncUninterruptibly()
+                .channel();
+
+        var unused = loops.submit(() -> loops.shutdownGracefully(0, 5, TimeUnit.SECONDS));
+        loops.terminationFuture().syncUninterruptibly();
+
+        assertThat(listening.isOpen()).isFalse();
     }
 }

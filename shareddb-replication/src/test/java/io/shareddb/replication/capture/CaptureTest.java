@@ -3,8 +3,8 @@ package io.shareddb.replication.capture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.EventLoopGroup;
+import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.replication.archive.LeadershipListener;
 import io.shareddb.replication.archive.LogArchive;
 import io.shareddb.replication.engine.Credentials;
@@ -36,7 +36,7 @@ class CaptureTest {
     @TempDir
     Path directory;
 
-    private final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final EventLoopGroup group = EventLoops.start(1, "test");
     private final BlockingQueue<Throwable> ended = new LinkedBlockingQueue<>();
 
     @AfterEach
