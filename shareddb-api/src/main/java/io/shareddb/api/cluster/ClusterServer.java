@@ -141,7 +141,10 @@ public final class ClusterServer implements AutoCloseable {
     private static <T> HttpHandler operation(Class<T> type, Function<T, ? extends CompletionStage<?>> operation) {
         return exchange -> {
             byte[] body = exchange.getInputStream().readAllBytes(); // bounded by the server
-            JsonResponses.sendJson(exchange, 200, Operations.await(operation.apply(Operations.read(body, type))));
+            // The stage also catches a refusal that the operation throws instead of returning.
+            CompletionStage<Object> result = CompletableFuture.completedFuture(Operations.read(body, type))
+                    .thenCompose(request -> operation.apply(request).thenApply(answer -> answer));
+            JsonResponses.sendJson(exchange, 200, Operations.await(result));
         };
     }
 

@@ -120,6 +120,9 @@ class ClusterServerTest {
 
         @Override
         public CompletionStage<AccountAnswer> accounts(AccountQuery query) {
+            if (query.user().equals("early")) {
+                throw new OperationException("the engine has not started");
+            }
             return CompletableFuture.completedFuture(new AccountAnswer(
                     List.of(new AccountAnswer.Account(query.user(), "%", "mysql_native_password", "2a41", false))));
         }
@@ -193,6 +196,13 @@ class ClusterServerTest {
             return (PeerException) Objects.requireNonNull(e.getCause());
         }
         throw new AssertionError("expected a failure");
+    }
+
+    /** A client that connects during the start of a cluster makes its node ask the other nodes. */
+    @Test
+    void refusalThatAnOperationThrowsReachesTheCaller() {
+        assertThatThrownBy(() -> get(client.accounts(address, new AccountQuery("early"))))
+                .hasMessageContaining("the engine has not started");
     }
 
     @Test
