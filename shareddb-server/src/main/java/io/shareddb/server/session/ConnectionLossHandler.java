@@ -146,6 +146,15 @@ final class ConnectionLossHandler {
                 && !mayCommit(open.request(), false);
     }
 
+    /** Tells whether closing {@code backend} now would leave the outcome of its command unknown. */
+    boolean wouldBeUnknown(Backend backend) {
+        InFlightCommand open = session.inFlight();
+        return open != null
+                && open.backend() == backend
+                && !open.isHeld()
+                && mayCommit(open.request(), session.state().inTransaction());
+    }
+
     /** What is known of a command that was under way. */
     enum Outcome {
         KILLED,

@@ -41,6 +41,12 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
     private static final long RETRY_MILLIS = 50;
     private static final int MAX_RETRY_FACTOR = 4;
 
+    /**
+     * How long a former leader may take to report the outcome of a forwarded write. In a switchover, a follower can
+     * learn of the new leader before the former one has answered that it did not execute the write.
+     */
+    private static final Duration FORMER_LEADER_GRACE = Duration.ofSeconds(1);
+
     private final ProxySession session;
     private final ProxyContext context;
     private final SessionConnections links;
@@ -296,18 +302,27 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
                 && opener.open(link, view, login.get(), leaves ? "" : journal.database(), journal.first());
     }
 
-    /** Closes connections that do not fit the role any more; the former leader may finish a read. */
+    /** Closes connections that no longer fit the role. The former leader may first answer the command in flight. */
     private void closeUnfit(RoleView view) {
         links.unfitWriter(view).ifPresent(writer -> {
-            if (!session.losses().mayFinish(writer)) {
+            boolean remote = !writer.route().local();
+            if (session.losses().mayFinish(writer)) {
+                if (remote) {
+                    giveUpLater(writer, context.config().times().leaderWait());
+                }
+            } else if (remote && session.losses().wouldBeUnknown(writer)) {
+                giveUpLater(writer, FORMER_LEADER_GRACE);
+            } else {
                 session.losses().lose(writer);
-            } else if (!writer.route().local()) { // nobody may be there any more
-                InFlightCommand last = session.inFlight();
-                long millis = context.config().times().leaderWait().toMillis();
-                var unused = loop.schedule(() -> giveUp(writer, last), millis, TimeUnit.MILLISECONDS);
             }
         });
         links.closeUnfitReader(view);
+    }
+
+    /** Bounds the wait for a former leader, which may be unreachable. */
+    private void giveUpLater(Backend writer, Duration delay) {
+        InFlightCommand last = session.inFlight();
+        var unused = loop.schedule(() -> giveUp(writer, last), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void giveUp(Backend writer, @Nullable InFlightCommand last) {
