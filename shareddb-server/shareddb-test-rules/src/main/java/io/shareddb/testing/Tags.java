@@ -1,0 +1,27 @@
+package io.shareddb.testing;
+
+/** The JUnit tags that assign tests to tiers. An integration test without a tag runs under {@code -Pfull}. */
+public final class Tags {
+    /** Runs in {@code mvn verify}, and needs only a JDK and Maven. */
+    public static final String SMOKE = "smoke";
+
+    /** Needs a container, another language's client or an external tool. Runs under {@code -Pcompat} only. */
+    public static final String COMPAT = "compat";
+
+    /** Takes very long, mounts a disk or moves huge values. Runs under {@code -Psoak} only. */
+    public static final String SOAK = "soak";
+
+    /** Uses {@link Depth} or {@link Seed}, and therefore also runs under {@code -Psoak}. */
+    public static final String RANDOM = "random";
+
+    /** Needs Chromium. Runs under {@code -Pfull} only. */
+    public static final String BROWSER = "browser";
+
+    /** Runs only if the engine under test is MariaDB. */
+    public static final String MARIADB = "mariadb";
+
+    /** Runs only if the engine under test is MySQL. */
+    public static final String MYSQL = "mysql";
+
+    private Tags() {}
+}
