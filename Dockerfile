@@ -8,7 +8,7 @@ FROM debian:bookworm-slim AS build
 RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven
 WORKDIR /build
 COPY . .
-RUN mvn -q -B -Pfast -pl shareddb-server -am package -Dmaven.test.skip=true
+RUN mvn -q -B -pl shareddb-server -am package -Dmaven.test.skip=true
 
 FROM debian:bookworm-slim
 # The JRE, and what MariaDB's binaries need beyond the base image.

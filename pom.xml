@@ -24,6 +24,7 @@
     <module>shareddb-api</module>
     <module>shareddb-ui</module>
     <module>shareddb-server</module>
+    <module>shareddb-server/shareddb-junit</module>
   </modules>
 
   <properties>
@@ -69,8 +70,20 @@
     <palantir.version>2.80.0</palantir.version>
     <spotless.version>3.1.0</spotless.version>
 
-    <!-- Extra arguments for the JVM of the tests. -->
-    <test.jvm.args>-Xmx1g -Dio.netty.leakDetection.level=paranoid -Duser.timezone=Pacific/Chatham</test.jvm.args>
+    <!-- The tier of tests. These defaults are the README's command; the profiles below override them. -->
+    <test.tags>smoke</test.tags> <!-- JUnit tag expression that selects integration tests -->
+    <test.tags.excluded>mysql</test.tags.excluded> <!-- tests that need the other engine -->
+    <test.engine/> <!-- mariadbd or mysqld, as a path or a name on the PATH; empty: the packaged MariaDB -->
+    <test.reportSuffix/>
+    <mysqld>mysqld</mysqld> <!-- the engine of the profiles "mysql" and "compat" -->
+    <test.depth>short</test.depth> <!-- short, full or soak: how many schedules and rounds the tests run -->
+    <test.timeout>5m</test.timeout> <!-- of each test and each lifecycle method -->
+    <test.tmpdir>${java.io.tmpdir}</test.tmpdir> <!-- holds the files of nodes and engines -->
+    <skipUnitTests>${skipTests}</skipUnitTests>
+    <!-- Netty tracks every buffer, but records only where it was allocated. Recording each access is slow. -->
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -Duser.timezone=Pacific/Chatham "-Djava.io.tmpdir=${test.tmpdir}"
+      -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0
+      -Dio.netty.leakDetection.trackClose=false</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -127,6 +140,27 @@
         <groupId>io.shareddb</groupId>
         <artifactId>shareddb-ui</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-test-rules</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-replication</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.microraft</groupId>
@@ -277,7 +311,16 @@
             <groupId>com.google.errorprone</groupId>
             <artifactId>error_prone_annotations</artifactId>
           </exclusion>
+          <exclusion>
+            <groupId>com.microsoft.playwright</groupId>
+            <artifactId>driver-bundle</artifactId>
+          </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.microsoft.playwright</groupId>
+        <artifactId>driver-bundle</artifactId>
+        <version>${playwright.version}</version>
       </dependency>
       <dependency>
         <groupId>com.deque.html.axe-core</groupId>
@@ -315,16 +358,6 @@
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -343,36 +376,20 @@
           <version>3.14.1</version>
           <configuration>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <!-- processing: annotation processors that claim nothing; classfile: annotations of optional libraries -->
-              <arg>-Xlint:all,-processing,-classfile,-serial</arg>
-              <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.shareddb -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.5</version>
           <configuration>
+            <skipTests>${skipUnitTests}</skipTests>
             <argLine>${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <systemPropertyVariables>
+              <shareddb.test.depth>${test.depth}</shareddb.test.depth>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -380,10 +397,18 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.5</version>
           <configuration>
-            <!-- One at a time. Two take three quarters of the time, and load two cores so that failures with limits do not hold: -DforkCount=2 -->
-            <argLine>${test.jvm.args} -Dshareddb.test.fork=${surefire.forkNumber}</argLine>
+            <groups>${test.tags}</groups>
+            <excludedGroups>${test.tags.excluded}</excludedGroups>
+            <reportNameSuffix>${test.reportSuffix}</reportNameSuffix>
+            <!-- The optimising compiler would take a fifth of the processor time away from nodes and engines. -->
+            <argLine>${test.jvm.args} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</argLine>
             <trimStackTrace>false</trimStackTrace>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <systemPropertyVariables>
+              <shareddb.engine>${test.engine}</shareddb.engine>
+              <shareddb.test.depth>${test.depth}</shareddb.test.depth>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -413,35 +438,6 @@
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
           </configuration>
-        </plugin>
-        <plugin>
-          <!-- What the tests of several modules share: which engines they ran on. -->
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
-          <executions>
-            <execution>
-              <id>shared-tests</id>
-              <goals>
-                <goal>add-test-source</goal>
-                <goal>add-test-resource</goal>
-              </goals>
-              <configuration>
-                <sources>
-                  <source>${project.basedir}/../shareddb-replication/src/testing/java</source>
-                </sources>
-                <resources>
-                  <resource>
-                    <directory>${project.basedir}/../shareddb-replication/src/testing/resources</directory>
-                  </resource>
-                </resources>
-              </configuration>
-            </execution>
-          </executions>
-        </plugin>
-        <plugin>
-          <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
@@ -474,118 +470,245 @@
         </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>rules</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Shared DB builds with JDK 17 or newer.</message>
-                </requireJavaVersion>
-                <requireMavenVersion>
-                  <version>[3.8,)</version>
-                </requireMavenVersion>
-                <dependencyConvergence/>
-                <bannedDependencies>
-                  <excludes>
-                    <exclude>commons-logging:*</exclude>
-                    <exclude>log4j:*</exclude>
-                    <exclude>junit:junit:*:*:compile</exclude>
-                    <exclude>org.bouncycastle:*-jdk15on</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>check-format</id>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-source-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>sources</id>
-            <goals>
-              <goal>jar-no-fork</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>javadoc</id>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>integration-tests</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- mvn -Pfast install: jars only, no checks, no tests. -->
-      <id>fast</id>
+      <!-- Off under -Dmaven.test.skip, so that ./shareddb downloads no test dependency. Each module has it too. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <modules>
+        <module>shareddb-server/shareddb-test-rules</module>
+        <module>shareddb-server/shareddb-integration-tests</module>
+      </modules>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>integration-tests</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Without this, Maven downloads Surefire only to skip it. -->
+      <id>no-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Static analysis, and the jars of sources and Javadoc. A directory of its own forces a compilation. -->
+      <id>checks</id>
       <properties>
         <skipTests>true</skipTests>
-        <spotless.check.skip>true</spotless.check.skip>
-        <maven.javadoc.skip>true</maven.javadoc.skip>
-        <maven.source.skip>true</maven.source.skip>
-        <enforcer.skip>true</enforcer.skip>
       </properties>
       <build>
+        <directory>${project.basedir}/target/checks</directory>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <proc>none</proc>
-              <showWarnings>false</showWarnings>
-              <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
+              <showWarnings>true</showWarnings>
+              <compilerArgs>
+                <!-- processing: annotation processors that claim nothing; classfile: annotations of optional libraries -->
+                <arg>-Xlint:all,-processing,-classfile,-serial</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.shareddb -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.Spec,picocli.CommandLine.ParentCommand</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>rules</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireJavaVersion>
+                      <version>[17,)</version>
+                      <message>Shared DB builds with JDK 17 or newer.</message>
+                    </requireJavaVersion>
+                    <requireMavenVersion>
+                      <version>[3.8,)</version>
+                    </requireMavenVersion>
+                    <dependencyConvergence/>
+                    <bannedDependencies>
+                      <excludes>
+                        <exclude>commons-logging:*</exclude>
+                        <exclude>log4j:*</exclude>
+                        <exclude>junit:junit:*:*:compile</exclude>
+                        <exclude>org.bouncycastle:*-jdk15on</exclude>
+                      </excludes>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>check-format</id>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- All integration tests that need no more than the packaged engine, Chromium and the mariadb client. -->
+      <id>full</id>
+      <properties>
+        <test.tags>!compat &amp; !soak</test.tags>
+        <test.depth>full</test.depth>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs the integration tests of the chosen tier on MySQL. -->
+      <id>mysql</id>
+      <properties>
+        <test.engine>${mysqld}</test.engine>
+        <test.tags.excluded>mariadb</test.tags.excluded>
+        <test.reportSuffix>mysql</test.reportSuffix>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <shareddb.test.mysql>true</shareddb.test.mysql>
+              </systemPropertyVariables>
             </configuration>
           </plugin>
         </plugins>
       </build>
     </profile>
     <profile>
-      <!-- mvn -Pnightly verify: the long suites. -->
-      <id>nightly</id>
+      <!-- Containers, other languages' clients and external tools, then MySQL in depth. -->
+      <id>compat</id>
       <properties>
-        <test.jvm.args>-Xmx2g -Dshareddb.tests.nightly=true</test.jvm.args>
+        <test.tags>compat &amp; !soak</test.tags>
+        <test.timeout>10m</test.timeout>
+        <skipUnitTests>true</skipUnitTests>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>mysql</id>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <groups>!compat &amp; !soak &amp; !browser</groups>
+                  <excludedGroups>mariadb</excludedGroups>
+                  <reportNameSuffix>mysql</reportNameSuffix>
+                  <systemPropertyVariables>
+                    <shareddb.engine>${mysqld}</shareddb.engine>
+                    <shareddb.test.mysql>true</shareddb.test.mysql>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Long chaos runs, mounted disks, huge values, and the random tests with many rounds and new seeds. -->
+      <id>soak</id>
+      <properties>
+        <test.tags>soak | random</test.tags>
+        <test.depth>soak</test.depth>
+        <test.timeout>12h</test.timeout>
       </properties>
     </profile>
   </profiles>

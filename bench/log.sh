@@ -10,7 +10,7 @@ mode=${3:-tls}
 first_port=${LOG_BENCH_PORT:-21150}
 work=${LOG_BENCH_DIR:-shareddb-replication/target/bench-log}
 
-mvn -B -q -Pfast -pl shareddb-replication -am test-compile dependency:build-classpath \
+mvn -B -q -pl shareddb-replication -am test-compile dependency:build-classpath \
     -Dmdep.outputFile=target/test.classpath -Dmdep.includeScope=test
 classpath="shareddb-replication/target/test-classes:shareddb-replication/target/classes:$(cat shareddb-replication/target/test.classpath)"
 

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.shareddb.replication.log.simulation.LibraryErrors;
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -23,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,19 +37,15 @@ import org.slf4j.LoggerFactory;
  * Whole clusters through seeded schedules; see {@link ClusterSimulation} for what happens and {@link Ledger} for what
  * must hold.
  *
- * <p>{@code -Dshareddb.simulation.schedules=20000 -Dshareddb.simulation.seed=1} run as many from that seed on, {@code
+ * <p>{@code -Dshareddb.simulation.schedules=20000 -Dshareddb.test.seed=1} run as many from that seed on, {@code
  * -Dshareddb.simulation.trace=true} tells on the standard output what happens; a failure names the seed that repeats
  * it.
  */
+@Tag(Tags.RANDOM)
 class ClusterSimulationTest {
-    private static final boolean NIGHTLY = Boolean.getBoolean("shareddb.tests.nightly");
-    private static final long SCHEDULES = Long.getLong("shareddb.simulation.schedules", NIGHTLY ? 20_000 : 120);
+    private static final long SCHEDULES = Depth.rounds("shareddb.simulation.schedules", 30, 120, 20_000);
 
-    /** A build takes no more time for it, however slow the machine; when a number was asked for, all are played. */
-    private static final long LIMIT_SECONDS =
-            NIGHTLY || Long.getLong("shareddb.simulation.schedules") != null ? 86_400 : 35;
-
-    private static final long SEED = Long.getLong("shareddb.simulation.seed", 1);
+    private static final long SEED = Seed.of(1);
     private static final boolean TRACE = Boolean.getBoolean("shareddb.simulation.trace");
     private static final int MAX_FAILURES = 5;
 
@@ -130,7 +130,7 @@ class ClusterSimulationTest {
         AtomicLong next = new AtomicLong(first);
         AtomicLong played = new AtomicLong();
         AtomicLong acknowledged = new AtomicLong();
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
+
         AtomicLong faults = new AtomicLong();
         int threads = TRACE ? 1 : Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors()));
         ExecutorService executor = Executors.newFixedThreadPool(threads);
@@ -141,9 +141,7 @@ class ClusterSimulationTest {
             List<? extends Future<?>> workers = IntStream.range(0, threads)
                     .mapToObj(i -> executor.submit(() -> {
                         for (long seed = next.getAndIncrement();
-                                seed < first + schedules
-                                        && failures.size() < MAX_FAILURES
-                                        && System.nanoTime() - end < 0;
+                                seed < first + schedules && failures.size() < MAX_FAILURES;
                                 seed = next.getAndIncrement()) {
                             play(seed, engines.apply(seed), acknowledged, faults, failures, errors);
                             played.incrementAndGet();
@@ -161,7 +159,7 @@ class ClusterSimulationTest {
                 .as(
                         "repeat with: mvn -pl shareddb-cluster -am test -Dtest=ClusterSimulationTest"
                                 + " -Dsurefire.failIfNoSpecifiedTests=false -Dshareddb.simulation.schedules=1"
-                                + " -Dshareddb.simulation.trace=true -Dshareddb.simulation.seed=%s",
+                                + " -Dshareddb.simulation.trace=true -Dshareddb.test.seed=%s",
                         failures.keySet().stream().findFirst().orElse(first))
                 .isEmpty();
         return new Played(played.get(), acknowledged.get(), faults.get());

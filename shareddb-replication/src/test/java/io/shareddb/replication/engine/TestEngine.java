@@ -1,6 +1,5 @@
 package io.shareddb.replication.engine;
 
-import io.shareddb.replication.engine.managed.EngineBinaries;
 import io.shareddb.replication.engine.managed.ManagedEngine;
 import io.shareddb.replication.engine.managed.ManagedEngineConfig;
 import java.io.IOException;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A managed engine with small settings, and SQL on it. */
 public final class TestEngine implements AutoCloseable {
-    public static final Path CACHE = Path.of("target", "engines").toAbsolutePath();
     public static final Credentials CLIENT = new Credentials("root", "it's \\ sëcret");
 
     private final ManagedEngineConfig config;
@@ -33,23 +31,20 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public static ManagedEngineConfig config(Path directory) {
-        return config(directory, EngineBinaries.ofClassPath(CACHE));
-    }
 
-    public static ManagedEngineConfig config(Path directory, EngineBinaries binaries) {
-        return ManagedEngineConfig.of(directory, CACHE, binaries, freePort(), CLIENT, new TestConnections())
-                .withBufferPoolMegabytes(32);
+        return ManagedEngineConfig.of(
+                        directory,
+                        EngineUnderTest.CACHE,
+                        EngineUnderTest.binaries(),
+                        freePort(),
+                        CLIENT,
+                        new TestConnections())
+                .withBufferPoolMegabytes(32)
+                .withOptions(List.of("--loose-innodb-log-file-size=16M")); // as in the template; copies are smaller too
     }
 
     public static TestEngine started(Path directory) throws InterruptedException {
-        return started(new TestEngine(directory));
-    }
-
-    public static TestEngine started(Path directory, TestEngines.Choice choice) throws InterruptedException {
-        return started(new TestEngine(config(directory, choice.binaries())));
-    }
-
-    private static TestEngine started(TestEngine engine) throws InterruptedException {
+        TestEngine engine = new TestEngine(directory);
         engine.process.start();
         engine.administration().prepare();
         return engine;

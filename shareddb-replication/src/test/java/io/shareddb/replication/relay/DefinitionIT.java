@@ -4,17 +4,18 @@ import static io.shareddb.replication.relay.ReplicationFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.mysql.cj.NativeSession;
 import com.mysql.cj.jdbc.JdbcConnection;
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.DefinitionDialect.Rewriting;
 import io.shareddb.replication.engine.Engine;
-import io.shareddb.replication.engine.EngineVersion;
+import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.replication.engine.TestEngine;
-import io.shareddb.replication.engine.TestEngines;
 import io.shareddb.replication.engine.sql.Quoting;
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,9 +29,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,12 +68,12 @@ class DefinitionIT {
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#mariaDb")
-    void everyEngineHasTheRowsOfTheLeader(TestEngines.Choice choice) throws Exception {
-        long seed = Long.getLong("shareddb.definitions.seed", System.nanoTime());
-        log.info("{}: seed={}", choice, seed);
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    @Tag(Tags.MARIADB)
+    @Tag(Tags.RANDOM)
+    void everyEngineHasTheRowsOfTheLeader() throws Exception {
+        long seed = Seed.of(2);
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             run(leader, "CREATE DATABASE d");
@@ -107,18 +108,19 @@ class DefinitionIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#mariaDb")
-    void everyEngineHasTheRowsOfTheLeaderWhileOthersWrite(TestEngines.Choice choice) throws Exception {
-        long seed = Long.getLong("shareddb.definitions.seed", 1);
+    @Test
+    @Tag(Tags.MARIADB)
+    @Tag(Tags.RANDOM)
+    void everyEngineHasTheRowsOfTheLeaderWhileOthersWrite() throws Exception {
+        long seed = Seed.of(1);
         DefinitionGenerator generator = new DefinitionGenerator(seed);
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             try (Connection session = leader.asClient()) {
                 run(session, "CREATE DATABASE d", "USE d", "CREATE SEQUENCE s");
                 run(session, "SET @v = 5, div_precision_increment = 9, old_mode = ''");
-                for (int i = 0; i < Integer.getInteger("shareddb.definitions.random", 6); i++) {
+                for (int i = 0; i < Depth.rounds("shareddb.definitions.random", 6, 200); i++) {
                     String table = "t" + i;
                     List<String> history = new ArrayList<>(List.of(generator.create(table)));
                     run(session, history.get(0));
@@ -140,10 +142,10 @@ class DefinitionIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#mariaDb")
-    void definitionsEndAsOnAPlainEngine(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    @Tag(Tags.MARIADB)
+    void definitionsEndAsOnAPlainEngine() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             SoftAssertions softly = new SoftAssertions();
@@ -185,10 +187,9 @@ class DefinitionIT {
     }
 
     /** The follower begins when the leader has long had other values again. */
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
-    void appliersHaveTheGlobalVariablesOfEachDefinition(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void appliersHaveTheGlobalVariablesOfEachDefinition() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             Engine administration = leader.administration();
             administration.prepareToLead(1); // from now on it notices changes
@@ -206,10 +207,9 @@ class DefinitionIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
-    void aMemoryTableKeepsItsRowsWhenAFollowerRestarts(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void aMemoryTableKeepsItsRowsWhenAFollowerRestarts() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             try (Connection session = leader.asClient()) {
@@ -233,10 +233,10 @@ class DefinitionIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#mariaDb")
-    void aFailedGrantMakesNoAccountAndHiddenTriggersDoNotFire(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    @Tag(Tags.MARIADB)
+    void aFailedGrantMakesNoAccountAndHiddenTriggersDoNotFire() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             try (Connection session = leader.asClient()) {
                 run(session, "CREATE DATABASE d", "USE d", "CREATE TABLE t (id INT PRIMARY KEY, version INT)");
@@ -349,7 +349,7 @@ class DefinitionIT {
     }
 
     private static void byChance(ReplicationFixture fixture, Connection session, Random random) throws SQLException {
-        for (int i = 0; i < Integer.getInteger("shareddb.definitions.random", 12); i++) {
+        for (int i = 0; i < Depth.rounds("shareddb.definitions.random", 12, 400); i++) {
             String table = "t" + i;
             run(session, String.format(TABLES.get(random.nextInt(TABLES.size())), table));
             run(session, "INSERT INTO " + table + " (n) VALUES (3), (1), (2)");
@@ -371,12 +371,12 @@ class DefinitionIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource("io.shareddb.replication.engine.TestEngines#mySql")
-    void mySqlRefusesWhatItsBinlogDoesNotCarry(TestEngines.Choice choice) throws Exception {
-        try (TestEngine engine = TestEngine.started(directory, choice)) {
+    @Test
+    @Tag(Tags.MYSQL)
+    void mySqlRefusesWhatItsBinlogDoesNotCarry() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
             engine.administration().openForWrites();
-            DefinitionDialect dialect = choice.family().definitions();
+            DefinitionDialect dialect = EngineUnderTest.family().definitions();
             try (Connection session = engine.asClient()) {
                 run(session, "SET SESSION sql_log_bin = 0", "CREATE DATABASE d", "USE d", "CREATE TABLE t (v INT)");
                 String numbers = "ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY";
@@ -411,11 +411,10 @@ class DefinitionIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource("io.shareddb.replication.engine.TestEngines#mySql")
-    void settingsOfMySqlAreCarriedOrRefused(TestEngines.Choice choice) throws Exception {
-        assumeTrue(isListed(choice), "some of the settings are new");
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    @Tag(Tags.MYSQL)
+    void settingsOfMySqlAreCarriedOrRefused() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             try (Connection session = leader.asClient()) {
@@ -460,11 +459,9 @@ class DefinitionIT {
     }
 
     /** Add a new variable to the list with what it does to definitions, and to the dialect if it does something. */
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
-    void everySessionVariableIsKnown(TestEngines.Choice choice) throws Exception {
-        assumeTrue(isListed(choice), "there is no list for MySQL 8");
-        String list = "session-variables-" + choice.family().name() + ".txt";
+    @Test
+    void everySessionVariableIsKnown() throws Exception {
+        String list = "session-variables-" + EngineUnderTest.family().name() + ".txt";
         List<String> known = new ArrayList<>();
         try (InputStream file = DefinitionIT.class.getResourceAsStream(list)) {
             new String(file.readAllBytes(), StandardCharsets.UTF_8)
@@ -472,9 +469,10 @@ class DefinitionIT {
                     .map(line -> line.replaceFirst(" .*", ""))
                     .forEach(known::add);
         }
-        String table =
-                choice.isMySql() ? "performance_schema.variables_metadata" : "information_schema.system_variables";
-        try (TestEngine engine = TestEngine.started(directory, choice)) {
+        String table = EngineUnderTest.isMySql()
+                ? "performance_schema.variables_metadata"
+                : "information_schema.system_variables";
+        try (TestEngine engine = TestEngine.started(directory)) {
             assertThat(engine
                             .query("SELECT LOWER(variable_name) FROM " + table
                                     + " WHERE variable_scope LIKE 'SESSION%'")
@@ -484,10 +482,6 @@ class DefinitionIT {
                     .isNotEmpty()
                     .isSubsetOf(known);
         }
-    }
-
-    private static boolean isListed(TestEngines.Choice choice) {
-        return EngineVersion.in(choice.toString()).major() > 8;
     }
 
     private static Rewriting rewriting(DefinitionDialect dialect, Connection session, String sql) throws SQLException {

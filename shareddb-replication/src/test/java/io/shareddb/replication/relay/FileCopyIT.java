@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.replication.engine.TestEngine;
-import io.shareddb.replication.engine.TestEngines;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.FileCopies;
 import io.shareddb.replication.snapshot.SnapshotFormatException;
@@ -23,13 +23,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Copies of a follower's files, taken while clients write, and what comes after them from the log. */
 class FileCopyIT {
-    private static final String ENGINES = "io.shareddb.replication.engine.TestEngines#all";
     private static final List<String> DEFINITIONS = List.of(
             "SHOW CREATE TABLE shop.t",
             "SELECT id, v, j, f, b+0, e, g, HEX(bl) FROM shop.t ORDER BY id",
@@ -43,15 +41,15 @@ class FileCopyIT {
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource(ENGINES)
-    void engineOnCopiedFilesContinuesExactlyWhereTheyWereTaken(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void engineOnCopiedFilesContinuesExactlyWhereTheyWereTaken() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             TestEngine target = fixture.engine(directory.resolve("c"));
             makeSchema(leader);
-            target.execute(choice.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1", "CREATE DATABASE leftover");
+            target.execute(
+                    EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1", "CREATE DATABASE leftover");
             for (int round = 0; round < 2; round++) { // the second time over a first copy
                 Path copy = copyWhileClientsWrite(leader, follower, directory.resolve("copy" + round));
                 EnginePosition position = load(target, copy);
@@ -67,10 +65,9 @@ class FileCopyIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource(ENGINES)
-    void copyThatBreaksOffLeavesTheEngineAsItIs(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void copyThatBreaksOffLeavesTheEngineAsItIs() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             run(leader, "CREATE DATABASE shop", "CREATE TABLE shop.t(id INT PRIMARY KEY)");
@@ -94,7 +91,7 @@ class FileCopyIT {
 
             run(leader, "CREATE TABLE shop.old(id INT PRIMARY KEY) ENGINE=MyISAM", "INSERT INTO shop.old VALUES (1)");
             fixture.awaitApplied(follower);
-            if (choice.isMySql()) {
+            if (EngineUnderTest.isMySql()) {
                 assertThatThrownBy(() -> write(follower, copy)).hasMessageContaining("not in InnoDB");
             } else {
                 write(follower, copy);

@@ -2,16 +2,16 @@ package io.shareddb.replication.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.EventLoopGroup;
+import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.replication.archive.LeadershipListener;
 import io.shareddb.replication.archive.LogArchive;
 import io.shareddb.replication.capture.Capture;
 import io.shareddb.replication.capture.CaptureConfig;
 import io.shareddb.replication.engine.EngineFamily;
 import io.shareddb.replication.engine.EngineState;
+import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.replication.engine.TestEngine;
-import io.shareddb.replication.engine.TestEngines;
 import io.shareddb.replication.engine.managed.ManagedEngine;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.log.InMemoryReplicatedLog;
@@ -41,10 +41,10 @@ final class ReplicationFixture implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final Path directory;
-    private final TestEngines.@Nullable Choice choice;
+
     final EngineFamily family;
     final ExecutorService logThread = Executors.newSingleThreadExecutor();
-    final MultiThreadIoEventLoopGroup group = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
+    final EventLoopGroup group = EventLoops.start(2, "test");
     final InMemoryReplicatedLog log = new InMemoryReplicatedLog(logThread);
     final LogArchive archive;
     final AtomicReference<@Nullable Throwable> ended = new AtomicReference<>();
@@ -54,25 +54,20 @@ final class ReplicationFixture implements AutoCloseable {
     @Nullable
     Capture capture;
 
-    ReplicationFixture(Path directory, TestEngines.Choice choice) {
-        this(directory, choice.family(), choice);
+    ReplicationFixture(Path directory) {
+        this(directory, EngineUnderTest.family());
     }
 
-    /** Without engines. */
+    /** For tests that start no engine. */
     ReplicationFixture(Path directory, EngineFamily family) {
-        this(directory, family, null);
-    }
-
-    private ReplicationFixture(Path directory, EngineFamily family, TestEngines.@Nullable Choice choice) {
         this.directory = directory;
-        this.choice = choice;
         this.family = family;
         archive = new LogArchive(directory.resolve("archive"), ManagedEngine.families(), log, new Ignore());
         log.start(archive);
     }
 
     TestEngine engine(Path directory) throws Exception {
-        TestEngine engine = TestEngine.started(directory, Objects.requireNonNull(choice));
+        TestEngine engine = TestEngine.started(directory);
         engine.process().knowCommitted(() -> archive.knownPosition(family));
         resources.add(engine);
         return engine;

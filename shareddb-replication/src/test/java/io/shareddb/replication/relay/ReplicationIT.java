@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.replication.archive.TransactionCursor;
 import io.shareddb.replication.archive.TransactionRecord;
 import io.shareddb.replication.capture.Capture;
+import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.replication.engine.TestEngine;
-import io.shareddb.replication.engine.TestEngines;
 import io.shareddb.replication.gtid.EnginePosition;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,15 +28,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Real engines around an in-memory log: capture, archive and relay together. */
 class ReplicationIT {
     private static final String ROW_OF_20_MB = "INSERT INTO shop.large VALUES (1, REPEAT('x', 20000000))";
-
-    private static final String ENGINES = "io.shareddb.replication.engine.TestEngines#all";
 
     /** What MySQL has no word for. */
     private static final List<String> MARIADB_ONLY = List.of("SEQUENCE", "VALUE FOR");
@@ -47,19 +44,18 @@ class ReplicationIT {
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource(ENGINES)
-    void everyKindOfTransactionArrives(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void everyKindOfTransactionArrives() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.engine(directory.resolve("a"));
             TestEngine follower = fixture.engine(directory.resolve("b"));
             Capture capture = fixture.lead(leader, 1);
             BinlogServer relay =
                     fixture.relay(new RelayConfig("127.0.0.1", 0, 20_000, 1 << 20, Duration.ofSeconds(10)));
             fixture.follow(follower, relay);
-            writeEverything(leader, choice);
+            writeEverything(leader);
             fixture.awaitApplied(follower);
-            assertSame(leader, follower, choice);
+            assertSame(leader, follower);
             assertThat(checksums(leader)).hasSizeGreaterThan(5);
             assertThat(relay.served()).isEqualTo(fixture.archive.committed().seq());
             assertThat(fixture.ended.get()).isNull();
@@ -70,7 +66,7 @@ class ReplicationIT {
             TestEngine late = fixture.engine(directory.resolve("c"));
             fixture.follow(late, fixture.relay());
             fixture.awaitApplied(late);
-            assertSame(leader, late, choice);
+            assertSame(leader, late);
         }
     }
 
@@ -78,10 +74,9 @@ class ReplicationIT {
      * A definition must not be taken for applied before what was committed before it: rows are there when their
      * position is.
      */
-    @ParameterizedTest(name = "{0}")
-    @MethodSource(ENGINES)
-    void whatIsSaidToBeAppliedIsThere(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void whatIsSaidToBeAppliedIsThere() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             run(leader, "CREATE DATABASE shop", "CREATE TABLE shop.rows_of(client INT PRIMARY KEY, n INT)");
@@ -129,7 +124,7 @@ class ReplicationIT {
         }
     }
 
-    private void writeEverything(TestEngine leader, TestEngines.Choice choice) throws Exception {
+    private void writeEverything(TestEngine leader) throws Exception {
         List<String> statements = new ArrayList<>(List.of(
                 "CREATE DATABASE shop",
                 "CREATE TABLE shop.t(id INT PRIMARY KEY AUTO_INCREMENT, v TEXT, at DATETIME(6), u CHAR(36), r DOUBLE)",
@@ -197,7 +192,7 @@ class ReplicationIT {
                 ROW_OF_20_MB,
                 "INSERT INTO shop.large VALUES (2, REPEAT('y', 16777150)), (3, REPEAT('z', 1048576))",
                 "DELETE FROM shop.large WHERE id = 2"));
-        if (choice.isMySql()) {
+        if (EngineUnderTest.isMySql()) {
             statements.removeIf(sql -> MARIADB_ONLY.stream().anyMatch(sql::contains));
             statements.addAll(List.of(
                     "SET gtid_next='AUTOMATIC:mine'",
@@ -235,9 +230,9 @@ class ReplicationIT {
         }
     }
 
-    private static void assertSame(TestEngine one, TestEngine other, TestEngines.Choice choice) throws Exception {
+    private static void assertSame(TestEngine one, TestEngine other) throws Exception {
         assertThat(checksums(other)).isEqualTo(checksums(one));
-        String accounts = choice.isMySql()
+        String accounts = EngineUnderTest.isMySql()
                 ? "SELECT user, host, plugin, authentication_string FROM mysql.user WHERE user IN ('someone', 'readers')"
                 : "SELECT user, host, priv FROM mysql.global_priv WHERE user IN ('someone', 'readers')";
         for (String sql : List.of(
@@ -248,16 +243,15 @@ class ReplicationIT {
                 "SELECT trigger_name, action_statement FROM information_schema.triggers WHERE trigger_schema = 'shop'",
                 "SELECT event_name, event_definition FROM information_schema.events",
                 accounts,
-                choice.isMySql() ? "SELECT 1" : "SELECT next_not_cached_value FROM shop.s",
+                EngineUnderTest.isMySql() ? "SELECT 1" : "SELECT next_not_cached_value FROM shop.s",
                 "SHOW GRANTS FOR someone@'%'")) {
             assertThat(other.query(sql)).as(sql).isEqualTo(one.query(sql)).isNotEmpty();
         }
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource(ENGINES)
-    void rowIsInvisibleUntilTheLogHasIt(TestEngines.Choice choice) throws Exception { // DESIGN, promise 2
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void rowIsInvisibleUntilTheLogHasIt() throws Exception { // DESIGN, promise 2
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.engine(directory.resolve("a"));
             fixture.lead(leader, 1);
             run(leader, "CREATE DATABASE shop", "CREATE TABLE shop.t(id INT PRIMARY KEY)");
@@ -314,10 +308,9 @@ class ReplicationIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource(ENGINES)
-    void lostConnectionsUnderLoadLoseAndRepeatNothing(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void lostConnectionsUnderLoadLoseAndRepeatNothing() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.engine(directory.resolve("a"));
             TestEngine follower = fixture.engine(directory.resolve("b"));
             fixture.lead(leader, 1);
@@ -357,10 +350,9 @@ class ReplicationIT {
         assertThat(expected).isEqualTo(fixture.archive.committed().seq() + 1);
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource(ENGINES)
-    void thirdEngineStaysConnectedWhileTheLeadershipGoesToAndFro(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void thirdEngineStaysConnectedWhileTheLeadershipGoesToAndFro() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine a = fixture.engine(directory.resolve("a"));
             TestEngine b = fixture.engine(directory.resolve("b"));
             TestEngine c = fixture.engine(directory.resolve("c"));
@@ -372,7 +364,7 @@ class ReplicationIT {
             fixture.follow(c, relayOfC);
             run(a, "CREATE DATABASE shop", "CREATE TABLE shop.t(id INT PRIMARY KEY AUTO_INCREMENT, v TEXT)");
             fixture.awaitApplied(c); // it is connected
-            String connection = connectionOf(c, choice);
+            String connection = connectionOf(c);
             TestEngine leader = a;
             for (int term = 2; term <= 5; term++) {
                 run(leader, "INSERT INTO shop.t(v) VALUES ('term " + term + "')");
@@ -386,14 +378,14 @@ class ReplicationIT {
                 leader = next;
                 run(leader, "INSERT INTO shop.t(v) VALUES ('after')");
                 fixture.awaitApplied(c);
-                if (!choice.isMySql()) { // which counts them where performance_schema is on
+                if (!EngineUnderTest.isMySql()) { // which counts them where performance_schema is on
                     int heartbeats = heartbeats(c);
                     await("a heartbeat, whose place must fit", () -> heartbeats(c) > heartbeats);
                 }
             }
             fixture.awaitApplied(a == leader ? b : a);
             fixture.awaitApplied(c);
-            assertThat(connectionOf(c, choice)).isEqualTo(connection);
+            assertThat(connectionOf(c)).isEqualTo(connection);
             assertThat(checksums(b)).isEqualTo(checksums(a)).isNotEmpty();
             assertThat(checksums(c)).isEqualTo(checksums(a));
             assertThat(c.value("SELECT COUNT(*) FROM shop.t")).isEqualTo("8");
@@ -406,8 +398,8 @@ class ReplicationIT {
     }
 
     /** The id of the thread that holds the connection to the relay, and how often it connected. */
-    private static String connectionOf(TestEngine engine, TestEngines.Choice choice) throws SQLException {
-        if (choice.isMySql()) {
+    private static String connectionOf(TestEngine engine) throws SQLException {
+        if (EngineUnderTest.isMySql()) {
             return engine.query(
                             "SELECT id FROM information_schema.processlist WHERE state LIKE '%source to send event%'")
                     .toString();
@@ -418,20 +410,19 @@ class ReplicationIT {
                         + " WHERE variable_name = 'SLAVE_CONNECTIONS'");
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource(ENGINES)
-    void engineThatHoldsWhatTheHistoryDoesNotIsRefused(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void engineThatHoldsWhatTheHistoryDoesNotIsRefused() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.engine(directory.resolve("a"));
             TestEngine follower = fixture.engine(directory.resolve("b"));
             fixture.lead(leader, 1);
             run(leader, "CREATE DATABASE shop", "CREATE DATABASE shop2", "CREATE DATABASE shop3");
             BinlogServer relay =
                     fixture.relay(new RelayConfig("127.0.0.1", 0, 1 << 20, 1 << 20, Duration.ofMillis(300)));
-            if (choice.isMySql()) { // whose position cannot be said to be what it is not
+            if (EngineUnderTest.isMySql()) { // whose position cannot be said to be what it is not
                 follower.execute("SET GLOBAL super_read_only=0", "SET sql_log_bin=1", "CREATE DATABASE errant");
             }
-            for (String position : choice.isMySql()
+            for (String position : EngineUnderTest.isMySql()
                     ? List.of(follower.administration().state().applied().text())
                     : List.of("0-9-2", "0-9-3", "0-9-70")) {
                 follower.administration().stopFollowing();

@@ -8,8 +8,8 @@ import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.replication.archive.TransactionCursor;
 import io.shareddb.replication.archive.TransactionRecord;
+import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.replication.engine.TestEngine;
-import io.shareddb.replication.engine.TestEngines;
 import io.shareddb.replication.history.RowChange;
 import io.shareddb.replication.history.TableCounts;
 import io.shareddb.replication.history.TransactionDecoder;
@@ -27,9 +27,8 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The history shows rows as the engine showed them. */
 class RowChangesIT {
@@ -58,10 +57,9 @@ class RowChangesIT {
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
-    void everyTypeIsReadAsTheEngineShowsIt(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void everyTypeIsReadAsTheEngineShowsIt() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             run(leader, "CREATE DATABASE d");
             try (Connection session = leader.asClient()) {
@@ -85,7 +83,7 @@ class RowChangesIT {
                     compare(change, shown.get(row));
                 }
                 othersOnlyCountWhatTheyDid(fixture, session);
-                special(fixture, session, choice);
+                special(fixture, session);
             }
         }
     }
@@ -113,9 +111,8 @@ class RowChangesIT {
     }
 
     /** What one family alone has. */
-    private static void special(ReplicationFixture fixture, Connection session, TestEngines.Choice choice)
-            throws Exception {
-        if (choice.family().name().toLowerCase(Locale.ROOT).contains("maria")) {
+    private static void special(ReplicationFixture fixture, Connection session) throws Exception {
+        if (EngineUnderTest.family().name().toLowerCase(Locale.ROOT).contains("maria")) {
             run(session, "CREATE TABLE z (id INT PRIMARY KEY, c TEXT COMPRESSED, v VARCHAR(3000) COMPRESSED)");
             run(session, "INSERT INTO z VALUES (1, REPEAT('long ', 1000), 'short')");
             assertThat(TransactionDecoder.changes(last(fixture), 0, 1, Long.MAX_VALUE)

@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.shareddb.replication.engine.Credentials;
+import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.replication.engine.IncompleteCopyException;
 import io.shareddb.replication.engine.TestConnections;
 import io.shareddb.replication.engine.TestEngine;
-import io.shareddb.replication.engine.TestEngines;
 import io.shareddb.replication.gtid.EnginePosition;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -27,9 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Copies of a follower and of a leader, taken while clients write, and what comes after them from the log. */
 class SnapshotIT {
@@ -38,10 +37,9 @@ class SnapshotIT {
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
-    void copyUnderLoadContinuesExactlyWhereItWasTaken(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void copyUnderLoadContinuesExactlyWhereItWasTaken() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             TestEngine target = fixture.engine(directory.resolve("c"));
@@ -65,15 +63,15 @@ class SnapshotIT {
                     "CREATE ROLE reader",
                     "GRANT SELECT ON shop.* TO reader",
                     "GRANT reader TO clerk@'%'",
-                    "SET DEFAULT ROLE reader " + (choice.isMySql() ? "TO" : "FOR") + " clerk@'%'");
-            if (choice.isMySql()) {
+                    "SET DEFAULT ROLE reader " + (EngineUnderTest.isMySql() ? "TO" : "FOR") + " clerk@'%'");
+            if (EngineUnderTest.isMySql()) {
                 follower.execute("SET GLOBAL partial_revokes=ON");
                 run(leader, MySqlAccountSample.STATEMENTS);
             }
             for (TestEngine source : List.of(follower, leader)) {
                 byte[] copy = copyWhile(leader, source, SnapshotIT::writeRows);
                 target.execute(
-                        choice.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1",
+                        EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1",
                         "CREATE DATABASE IF NOT EXISTS leftover",
                         "CREATE USER leftover@'%'");
                 EnginePosition position = load(target, copy);
@@ -87,7 +85,7 @@ class SnapshotIT {
                 assertThat(target.value("SELECT COUNT(*) FROM mysql.time_zone_name WHERE name='Nowhere/Else'"))
                         .isEqualTo("1");
                 assertSame(follower, leader);
-                if (choice.isMySql()) {
+                if (EngineUnderTest.isMySql()) {
                     assertThat(MySqlAccountSample.content(target)).isEqualTo(MySqlAccountSample.content(leader));
                     assertThat(MySqlAccountSample.content(follower)).isEqualTo(MySqlAccountSample.content(leader));
                     MySqlAccountSample.assertLogins(target);
@@ -154,16 +152,15 @@ class SnapshotIT {
     }
 
     /** A copy that began again whenever a definition changes would never end here. */
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
-    void copyEndsWhileDefinitionsChangeAllTheTime(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void copyEndsWhileDefinitionsChangeAllTheTime() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             TestEngine target = fixture.engine(directory.resolve("c"));
             run(leader, "CREATE DATABASE shop");
             for (TestEngine source : List.of(follower, leader)) {
-                target.execute(choice.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1");
+                target.execute(EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1");
                 load(target, copyWhile(leader, source, SnapshotIT::define));
                 fixture.follow(target, fixture.relay());
                 fixture.awaitApplied(target);
@@ -183,10 +180,9 @@ class SnapshotIT {
      * Such a change holds its table while it waits until the copy is done, so the copy must not begin before it has
      * ended.
      */
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
-    void copyDoesNotComeToAStandstillWithATableThatIsBeingAltered(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void copyDoesNotComeToAStandstillWithATableThatIsBeingAltered() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine follower = fixture.follower();
             run(
@@ -212,10 +208,9 @@ class SnapshotIT {
     }
 
     /** Of an engine that others run, anybody may read what is just being loaded. */
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
-    void readersOfTheEngineThatIsLoadedHoldNothingUp(TestEngines.Choice choice) throws Exception {
-        try (ReplicationFixture fixture = new ReplicationFixture(directory, choice)) {
+    @Test
+    void readersOfTheEngineThatIsLoadedHoldNothingUp() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             TestEngine target = fixture.engine(directory.resolve("c"));
             run(
@@ -228,7 +223,7 @@ class SnapshotIT {
             }
             ByteArrayOutputStream copy = new ByteArrayOutputStream();
             leader.administration().snapshotSource().writeTo(copy, each -> {});
-            target.execute(choice.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1");
+            target.execute(EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1");
             AtomicBoolean stop = new AtomicBoolean();
             AtomicInteger seen = new AtomicInteger();
             CompletableFuture<Void> reading = CompletableFuture.runAsync(() -> read(target, stop, seen));

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.command.ComBinlogDump;
@@ -17,6 +16,7 @@ import io.shareddb.protocol.handshake.ClientLoginConfig;
 import io.shareddb.protocol.handshake.ClientSession;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.protocol.wire.Payload;
 import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.replication.engine.Credentials;
@@ -38,7 +38,7 @@ final class TestReplica implements AutoCloseable {
     TestReplica(EventLoopGroup group, RelayAddress address, Credentials account) {
         channel = new Bootstrap()
                 .group(group)
-                .channel(NioSocketChannel.class)
+                .channel(EventLoops.clientChannel(group))
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel connected) {

@@ -2,6 +2,7 @@ package io.shareddb.server.config;
 
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.replication.engine.managed.EngineBinaries;
 import io.shareddb.server.routing.Consistency;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -257,13 +258,7 @@ final class NodeConfigReader {
                 jar,
                 reader.optionalPort(Setting.ENGINE_PORT),
                 reader.number(Setting.ENGINE_MEMORY_MEGABYTES, 16, 10_000_000),
-                optionalPath(reader, Setting.ENGINE_CACHE).orElseGet(NodeConfigReader::userCache));
-    }
-
-    private static Path userCache() {
-        String xdg = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
-        Path caches = xdg.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(xdg);
-        return caches.resolve("shareddb").toAbsolutePath();
+                optionalPath(reader, Setting.ENGINE_CACHE).orElseGet(EngineBinaries::userCache));
     }
 
     static Optional<Path> optionalPath(SettingReader reader, Setting setting) {

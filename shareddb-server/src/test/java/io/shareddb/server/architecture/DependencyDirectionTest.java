@@ -26,6 +26,7 @@ class DependencyDirectionTest {
     static void read() {
         project = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("/io/shareddb/testing/"))
                 .importPackages("io.shareddb");
     }
 

@@ -7,13 +7,11 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
-import io.shareddb.server.endtoend.Poll;
 import io.shareddb.server.proxy.config.ProxyMetrics;
 import io.shareddb.server.statistics.Execution;
 import io.shareddb.server.statistics.StatementStatistics;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,7 +99,9 @@ class NodeMetricsTest {
                 .build()
                 .readTree(DEPLOY.resolve("grafana-dashboard.json").toFile());
         System.gc(); // the JVM's pauses are there from the first one on
-        Poll.until("a pause", Duration.ofSeconds(10), () -> names().contains("jvm_gc_pause_seconds_max"));
+        while (!names().contains("jvm_gc_pause_seconds_max")) { // the JVM reports a pause on another thread
+            System.gc();
+        }
         assertThat(asked(dashboard.findValuesAsText("expr").stream()))
                 .hasSizeGreaterThan(20)
                 .isSubsetOf(names());

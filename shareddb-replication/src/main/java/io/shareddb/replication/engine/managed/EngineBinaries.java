@@ -3,6 +3,7 @@ package io.shareddb.replication.engine.managed;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineKind;
 import io.shareddb.replication.engine.EngineVersion;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * An engine's program on this machine.
@@ -80,6 +82,29 @@ public record EngineBinaries(Product product, Path server, EngineVersion version
                         "engine binary " + server + ": no folder with the SQL of the system" + " tables found below "
                                 + base + " (looked for mariadb_system_tables.sql in " + SHARES + ")"));
         return new EngineBinaries(Product.MARIADB, real, EngineVersion.in(answer), base, share);
+    }
+
+    /**
+     * As {@link #installed}, for a path or for the name of a program on the {@code PATH}.
+     *
+     * @throws EngineException if there is no such engine
+     */
+    public static EngineBinaries find(String program) {
+        if (program.contains(File.separator)) {
+            return installed(Path.of(program));
+        }
+        return installed(Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                .map(folder -> Path.of(folder, program))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseThrow(() -> new EngineException("engine binary " + program + " is not on the PATH")));
+    }
+
+    /** Returns the default cache: {@code shareddb} in the user's cache directory. */
+    public static Path userCache() {
+        String xdg = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
+        Path caches = xdg.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(xdg);
+        return caches.resolve("shareddb").toAbsolutePath();
     }
 
     /** What {@code server --version} says. */

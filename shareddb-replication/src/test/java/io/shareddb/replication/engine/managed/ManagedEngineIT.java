@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.replication.engine.TestEngine;
-import io.shareddb.replication.engine.TestEngines;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,10 +25,9 @@ class ManagedEngineIT {
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
-    void startsFindsItsDataAgainAndStops(TestEngines.Choice choice) throws Exception {
-        try (TestEngine engine = new TestEngine(TestEngine.config(directory, choice.binaries()))) {
+    @Test
+    void startsFindsItsDataAgainAndStops() throws Exception {
+        try (TestEngine engine = new TestEngine(TestEngine.config(directory))) {
             long begin = System.nanoTime();
             assertThat(engine.process().start()).isTrue();
             long anew = System.nanoTime();
@@ -40,7 +37,7 @@ class ManagedEngineIT {
                             List.of("shareddb_operator", "127.0.0.1"),
                             List.of("shareddb_operator", "localhost"));
             assertThat(engine.administration().state().applied().text()).isEmpty();
-            engine.execute(choice.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1", "CREATE DATABASE kept");
+            engine.execute(EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1", "CREATE DATABASE kept");
             try (Connection client = engine.asClient()) {
                 assertThat(TestEngine.query(client, "SELECT CURRENT_USER()")).containsExactly(List.of("root@%"));
                 assertThat(TestEngine.query(client, "SHOW DATABASES"))
@@ -73,12 +70,12 @@ class ManagedEngineIT {
      * A change of definitions that was interrupted is finished, and written to the binlog, before anybody can be
      * connected.
      */
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
-    void recoveryWaitsForNobodysAcknowledgement(TestEngines.Choice choice) throws Exception {
-        try (TestEngine engine = new TestEngine(TestEngine.config(directory, choice.binaries()))) {
+    @Test
+    void recoveryWaitsForNobodysAcknowledgement() throws Exception {
+        try (TestEngine engine = new TestEngine(TestEngine.config(directory))) {
             engine.process().start();
-            String enabled = choice.isMySql() ? "rpl_semi_sync_source_enabled" : "rpl_semi_sync_master_enabled";
+            String enabled =
+                    EngineUnderTest.isMySql() ? "rpl_semi_sync_source_enabled" : "rpl_semi_sync_master_enabled";
             assertThat(engine.query("SELECT @@GLOBAL." + enabled)).containsExactly(List.of("0"));
             engine.administration().prepare();
             engine.administration().prepareToLead(1);
@@ -86,10 +83,9 @@ class ManagedEngineIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
-    void knowsNamedTimeZones(TestEngines.Choice choice) throws Exception {
-        try (TestEngine engine = TestEngine.started(directory, choice)) {
+    @Test
+    void knowsNamedTimeZones() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
             assertThat(engine.query(
                             "SELECT CONVERT_TZ('2026-07-01 12:00','UTC','Europe/Berlin'), CONVERT_TZ('2026-01-01"
                                     + " 12:00','UTC','Europe/Berlin'), CONVERT_TZ('2037-07-01 12:00','UTC','America/New_York'),"
@@ -102,10 +98,9 @@ class ManagedEngineIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("io.shareddb.replication.engine.TestEngines#all")
-    void endsTheEngineOfAnOperatorThatWasKilled(TestEngines.Choice choice) throws Exception {
-        TestEngine first = TestEngine.started(directory, choice);
+    @Test
+    void endsTheEngineOfAnOperatorThatWasKilled() throws Exception {
+        TestEngine first = TestEngine.started(directory);
         // What an operator's death leaves: the process, but neither lock nor memory of it. Another folder name, same
         // data.
         Process left = new ProcessBuilder("sleep", "60").start();
@@ -165,7 +160,7 @@ class ManagedEngineIT {
 
     @Test
     void findsAnInstalledEngine() throws Exception {
-        EngineBinaries packaged = EngineBinaries.ofClassPath(TestEngine.CACHE);
+        EngineBinaries packaged = EngineBinaries.ofClassPath(EngineUnderTest.CACHE);
         EngineBinaries installed = EngineBinaries.installed(packaged.server());
         assertThat(installed).isEqualTo(packaged);
         assertThatThrownBy(() -> EngineBinaries.installed(directory.resolve("mariadbd")))

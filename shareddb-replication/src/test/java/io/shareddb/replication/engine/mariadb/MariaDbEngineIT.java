@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.replication.engine.DivergedException;
 import io.shareddb.replication.engine.Engine;
+import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.replication.engine.RelayAddress;
 import io.shareddb.replication.engine.TestEngine;
-import io.shareddb.replication.engine.TestEngines;
+import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,34 +18,26 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Engines follow each other directly here, and acknowledge as native semi-sync replicas. */
-@ParameterizedClass(name = "{0}")
-@MethodSource("io.shareddb.replication.engine.TestEngines#mariaDb")
+@Tag(Tags.MARIADB)
 class MariaDbEngineIT {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
     @TempDir
     Path directory;
 
-    private final TestEngines.Choice choice;
-
-    MariaDbEngineIT(TestEngines.Choice choice) {
-        this.choice = choice;
-    }
-
     @Test
     void leadsFollowsAndChangesPlaces() throws Exception {
-        try (TestEngine first = TestEngine.started(directory.resolve("a"), choice);
-                TestEngine second = TestEngine.started(directory.resolve("b"), choice)) {
+        try (TestEngine first = TestEngine.started(directory.resolve("a"));
+                TestEngine second = TestEngine.started(directory.resolve("b"))) {
             Engine a = first.administration();
             Engine b = second.administration();
             assertThat(a.info().product()).isEqualTo("MariaDB");
-            assertThat(a.info().version()).startsWith(choice.binaries().version() + "-MariaDB");
+            assertThat(a.info().version()).startsWith(EngineUnderTest.binaries().version() + "-MariaDB");
             assertThat(a.state().applied()).isEqualTo(MariaDbPosition.EMPTY);
             assertThat(a.state().originated()).isEmpty();
             assertThat(a.state().readOnly()).isTrue();
@@ -112,7 +105,7 @@ class MariaDbEngineIT {
 
     @Test
     void restartCutsWhatNobodyAcknowledged() throws Exception {
-        try (TestEngine engine = TestEngine.started(directory, choice)) {
+        try (TestEngine engine = TestEngine.started(directory)) {
             engine.execute("CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)");
             Engine administration = engine.administration();
             administration.prepareToLead(7);
@@ -149,8 +142,8 @@ class MariaDbEngineIT {
 
     @Test
     void positionOlderThanItsOwnBinlogMeansDivergence() throws Exception {
-        try (TestEngine engine = TestEngine.started(directory, choice);
-                TestEngine other = TestEngine.started(directory.resolve("other"), choice)) {
+        try (TestEngine engine = TestEngine.started(directory);
+                TestEngine other = TestEngine.started(directory.resolve("other"))) {
             Engine administration = engine.administration();
             administration.prepareToLead(1);
             administration.openForWrites();

@@ -5,15 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.Engine;
+import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.replication.engine.IncompleteCopyException;
 import io.shareddb.replication.engine.RelayAddress;
 import io.shareddb.replication.engine.TestConnections;
 import io.shareddb.replication.engine.TestEngine;
-import io.shareddb.replication.engine.TestEngines;
 import io.shareddb.replication.engine.WholeContent;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.SnapshotFormatException;
 import io.shareddb.replication.snapshot.SnapshotProgress;
+import io.shareddb.testing.Tags;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -26,25 +27,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.AfterParameterizedClassInvocation;
-import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** A leader, a follower that follows it directly, and an engine to load copies into. */
-@ParameterizedClass(name = "{0}")
-@MethodSource("io.shareddb.replication.engine.TestEngines#mariaDb")
+@Tag(Tags.MARIADB)
 class MariaDbSnapshotIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir
     static Path directory;
-
-    MariaDbSnapshotIT(TestEngines.Choice choice) {
-        assertThat(choice.isMySql()).isFalse();
-    }
 
     @SuppressWarnings("NullAway.Init") // by start
     private static TestEngine leader;
@@ -55,12 +50,12 @@ class MariaDbSnapshotIT {
     @SuppressWarnings("NullAway.Init") // by start
     private static TestEngine target;
 
-    @BeforeParameterizedClassInvocation
-    static void start(TestEngines.Choice choice) throws Exception {
-        Path folder = directory.resolve(choice.binaries().version().toString());
-        leader = TestEngine.started(folder.resolve("leader"), choice);
-        follower = TestEngine.started(folder.resolve("follower"), choice);
-        target = TestEngine.started(folder.resolve("target"), choice);
+    @BeforeAll
+    static void start() throws Exception {
+        Path folder = directory.resolve(EngineUnderTest.binaries().version().toString());
+        leader = TestEngine.started(folder.resolve("leader"));
+        follower = TestEngine.started(folder.resolve("follower"));
+        target = TestEngine.started(folder.resolve("target"));
         leader.administration().prepareToLead(3);
         leader.administration().openForWrites();
         follow(follower, MariaDbPosition.EMPTY);
@@ -70,7 +65,7 @@ class MariaDbSnapshotIT {
         assertThat(follower.administration().awaitApplied(end(), LIMIT)).isTrue();
     }
 
-    @AfterParameterizedClassInvocation
+    @AfterAll
     static void stop() {
         leader.close();
         follower.close();

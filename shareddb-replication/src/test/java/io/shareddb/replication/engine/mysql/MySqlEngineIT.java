@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.shareddb.replication.engine.DivergedException;
 import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.replication.engine.RelayAddress;
 import io.shareddb.replication.engine.TestEngine;
-import io.shareddb.replication.engine.TestEngines;
 import io.shareddb.replication.engine.sql.AdminSession;
 import io.shareddb.replication.engine.sql.ApplierLock;
+import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,22 +22,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs where a MySQL is installed; see {@link TestEngines}. */
+@Tag(Tags.MYSQL)
 class MySqlEngineIT {
-    private static final String ENGINES = "io.shareddb.replication.engine.TestEngines#mySql";
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
     @TempDir
     Path directory;
 
-    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource(ENGINES)
-    void restartCutsWhatNobodyAcknowledged(TestEngines.Choice choice) throws Exception {
-        try (TestEngine engine = TestEngine.started(directory, choice)) {
+    @Test
+    void restartCutsWhatNobodyAcknowledged() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
             engine.execute(
                     "SET GLOBAL super_read_only=0",
                     "CREATE DATABASE d",
@@ -52,7 +52,7 @@ class MySqlEngineIT {
             assertThat(administration.closeForWrites(Duration.ofMillis(200))).isFalse();
             String id = engine.value(
                     "SELECT id FROM information_schema.processlist WHERE info LIKE 'INSERT%' AND user='root'");
-            engine.execute(choice.family().sessions().kill(Long.parseLong(id), true));
+            engine.execute(EngineUnderTest.family().sessions().kill(Long.parseLong(id), true));
             assertThatThrownBy(() -> insert.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
             assertThat(engine.value("SELECT COUNT(*) FROM d.t")).isEqualTo("1");
 
@@ -71,10 +71,9 @@ class MySqlEngineIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource(ENGINES)
-    void positionThatLacksItsOwnTransactionsMeansDivergence(TestEngines.Choice choice) throws Exception {
-        try (TestEngine engine = TestEngine.started(directory, choice)) {
+    @Test
+    void positionThatLacksItsOwnTransactionsMeansDivergence() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
             engine.execute("SET GLOBAL super_read_only=0", "SET sql_log_bin=1", "CREATE DATABASE one");
             RelayAddress nowhere = new RelayAddress(
                     "127.0.0.1",
@@ -86,9 +85,8 @@ class MySqlEngineIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource(ENGINES)
-    void engineWithoutAnySettingIsMadeReadyWhileItRuns(TestEngines.Choice choice) throws Exception {
+    @Test
+    void engineWithoutAnySettingIsMadeReadyWhileItRuns() throws Exception {
         List<String> stock = List.of(
                 "--plugin-load=",
                 "--gtid-mode=OFF",
@@ -97,8 +95,7 @@ class MySqlEngineIT {
                 "--log-replica-updates=ON",
                 "--relay-log-recovery=OFF",
                 "--skip-replica-start=OFF");
-        try (TestEngine engine =
-                new TestEngine(TestEngine.config(directory, choice.binaries()).withOptions(stock))) {
+        try (TestEngine engine = new TestEngine(TestEngine.config(directory).withOptions(stock))) {
             engine.process().start();
             assertThat(engine.value("SELECT @@gtid_mode")).isEqualTo("OFF");
             engine.administration().prepare();
@@ -113,10 +110,9 @@ class MySqlEngineIT {
         }
     }
 
-    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource(ENGINES)
-    void applierIsLeftAloneWhileACopyHoldsIt(TestEngines.Choice choice) throws Exception {
-        try (TestEngine engine = TestEngine.started(directory, choice)) {
+    @Test
+    void applierIsLeftAloneWhileACopyHoldsIt() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
             Engine administration = engine.administration();
             RelayAddress nowhere = new RelayAddress(
                     "127.0.0.1",

@@ -58,7 +58,12 @@ final class TcpCluster implements AutoCloseable {
                 .withSegmentBytes(1 << 20)
                 .withTimes(Duration.ofMillis(200), Duration.ofMillis(2_000)));
         StallingDisk disk = new StallingDisk(openDisk(id, transport));
-        RaftReplicatedLog log = new RaftReplicatedLog(own, disk, transport, Runnable::run, new Random());
+        RaftReplicatedLog log = new RaftReplicatedLog(
+                own,
+                disk,
+                transport,
+                Runnable::run,
+                new Random(own.self().value().hashCode()));
         Node node = new Node(id, log, new RecordingListener(), disk);
         log.start(node.listener());
         addresses.put(id, transport.address());

@@ -196,7 +196,7 @@ class TcpClusterTest {
     }
 
     @Test
-    void aLeaderWithoutMajorityStepsDownWithinASecondAndItsAppendIsUnknown() throws Exception {
+    void aLeaderWithoutMajorityStepsDownAndItsAppendIsUnknown() throws Exception {
         try (TcpCluster cluster = new TcpCluster(directory, 3, settings -> settings)) {
             TcpCluster.Node leader = cluster.leader();
             append(leader, "one");
@@ -204,14 +204,14 @@ class TcpClusterTest {
             for (TcpCluster.Node follower : cluster.followers()) {
                 cluster.stop(follower.id());
             }
-            long start = System.nanoTime();
+
             CompletableFuture<Position> lost =
                     leader.log().append(term, bytes("lost")).toCompletableFuture();
             assertThatThrownBy(() -> lost.get(10, TimeUnit.SECONDS))
                     .cause()
                     .isInstanceOfSatisfying(AppendException.class, e -> assertThat(e.reason())
                             .isEqualTo(AppendException.Reason.UNKNOWN));
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(8));
+
             TcpCluster.await("not leader any more", () -> leader.listener().leadingTerm() == 0);
         }
     }

@@ -2,6 +2,9 @@ package io.shareddb.replication.log.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,18 +15,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Thousands of schedules of crashes, torn writes, cut links, lost, late, doubled and reordered messages; see
  * {@link Simulation} for what happens and {@link Truth} and {@link SimulatedNode} for what must hold at every step.
  *
- * <p>{@code -Dshareddb.simulation.schedules=100000 -Dshareddb.simulation.seed=1} run as many from that seed on; a
+ * <p>{@code -Dshareddb.simulation.schedules=100000 -Dshareddb.test.seed=1} run as many from that seed on; a
  * failure names the seed that repeats it.
  */
+@Tag(Tags.RANDOM)
 class SimulationTest {
-    private static final long SCHEDULES = Long.getLong("shareddb.simulation.schedules", 5_000);
-    private static final long SEED = Long.getLong("shareddb.simulation.seed", 1);
+    private static final long SCHEDULES = Depth.rounds("shareddb.simulation.schedules", 500, 5_000, 100_000);
+    private static final long SEED = Seed.of(1);
     private static final int MAX_FAILURES = 5;
 
     @Test
@@ -49,7 +54,7 @@ class SimulationTest {
                 .as(
                         "repeat with: mvn -pl shareddb-replication -am test -Dtest=SimulationTest"
                                 + " -Dsurefire.failIfNoSpecifiedTests=false -Dshareddb.simulation.schedules=1"
-                                + " -Dshareddb.simulation.seed=%s",
+                                + " -Dshareddb.test.seed=%s",
                         failures.keySet().stream().findFirst().orElse(SEED))
                 .isEmpty();
         assertThat(acknowledged).hasValueGreaterThan(SCHEDULES); // it is not that nothing happened

@@ -4,16 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.replication.log.NodeId;
 import io.shareddb.replication.log.raft.LogSettings;
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Tags;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Leadership goes to and fro between nodes that hear each other well. */
+@Tag(Tags.RANDOM)
 class TransferTest {
-    private static final int TRANSFERS = 250;
+    private static final int TRANSFERS = Depth.rounds("shareddb.transfers", 40, 250, 1_000);
     private static final Duration LONG = Duration.ofSeconds(10);
 
     private final VirtualTime time = new VirtualTime();

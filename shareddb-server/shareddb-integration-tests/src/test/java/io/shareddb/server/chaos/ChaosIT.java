@@ -1,0 +1,33 @@
+package io.shareddb.server.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.testing.ExpectedLog;
+import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A chaos run with every kind of fault. {@code bench/chaos.sh} offers more options. */
+@Tag(Tags.SOAK)
+@ExpectedLog(".") // faults of every kind cause errors of every kind
+class ChaosIT {
+    private static final Path DIRECTORY = Path.of("target", "chaos-it").toAbsolutePath();
+
+    @Test
+    void promisesHoldThroughARowOfFaults() throws Exception {
+        Report report = ChaosRun.run(new ChaosRun.Settings(
+                Seed.of(11),
+                Duration.ofMinutes(Integer.getInteger("shareddb.chaos.minutes", 30)),
+                Integer.MAX_VALUE,
+                10,
+                List.of(FaultKind.values()),
+                3,
+                DIRECTORY));
+        assertThat(report.violations()).as("%s", report).isEmpty();
+        assertThat(report.faults()).isGreaterThan(1);
+    }
+}

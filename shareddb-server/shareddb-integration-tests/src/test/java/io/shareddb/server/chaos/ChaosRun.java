@@ -1,0 +1,324 @@
+package io.shareddb.server.chaos;
+
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Trees;
+import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.server.config.Setting;
+import io.shareddb.server.endtoend.SmallDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A run: rounds of faults under load. Each round has a database and a history of its own and ends with all faults
+ * healed, all nodes in sync, and everything checked. The first round that finds a violation is the last one, and its
+ * history and the nodes' files stay.
+ */
+final class ChaosRun {
+    private static final Logger log = LoggerFactory.getLogger(ChaosRun.class);
+
+    private static final Duration RECOVERED = Duration.ofMinutes(3);
+    private static final Duration DEFINE_PAUSE = Duration.ofSeconds(1);
+    private static final Duration LOAD_ONLY = Duration.ofSeconds(2);
+
+    private final Settings settings;
+    private final Schedule schedule;
+    private final Report report = new Report();
+    private long endNanos;
+
+    /**
+     * What to do.
+     *
+     * @param seed of the schedule
+     * @param duration from the formation of the cluster, after which no further fault is begun
+     * @param faultsPerRound after which everything is checked
+     * @param directory for nodes, histories and reports; emptied first, and of nodes when nothing was found
+     */
+    record Settings(
+            long seed,
+            Duration duration,
+            int maxFaults,
+            int faultsPerRound,
+            List<FaultKind> kinds,
+            int nodes,
+            Path directory) {}
+
+    private ChaosRun(Settings settings) {
+        this.settings = settings;
+        this.schedule = new Schedule(settings.seed(), settings.kinds());
+    }
+
+    /** Runs it; blocks. */
+    static Report run(Settings settings) throws IOException, SQLException, InterruptedException {
+        return new ChaosRun(settings).run();
+    }
+
+    private Report run() throws IOException, SQLException, InterruptedException {
+        if (Files.exists(settings.directory())) {
+            for (int node = 1; node <= settings.nodes(); node++) {
+                SmallDisk.release(settings.directory().resolve("node" + node));
+            }
+            Trees.delete(settings.directory());
+        }
+        Files.createDirectories(settings.directory());
+        report.say("seed", settings.seed());
+        report.say("engine", EngineUnderTest.binaries().describe());
+        long began = System.nanoTime();
+        TestCluster cluster = TestCluster.builder()
+                .nodes(settings.nodes())
+                .mode(NodeMode.PROCESS)
+                .directory(settings.directory())
+                .set(Setting.LEADER_TIMEOUT, Setting.LEADER_TIMEOUT.defaultText())
+                .build();
+        Machines machines = new Machines(cluster, settings.kinds());
+        try (machines) {
+            cluster.startNodes();
+            report.say("kinds", ids(settings.kinds().stream().filter(machines::can)));
+            report.say("not possible here", ids(settings.kinds().stream().filter(kind -> !machines.can(kind))));
+            machines.cluster().awaitHealthy();
+            endNanos = System.nanoTime() + settings.duration().toNanos();
+            int round = 0;
+            while (more() && report.violations().isEmpty()) {
+                round(machines, ++round);
+                report.say("rounds", round);
+                report.say("seconds", (System.nanoTime() - began) / 1_000_000_000);
+                report.write(settings.directory());
+            }
+        }
+        if (report.violations().isEmpty()) {
+            machines.delete();
+        }
+        return report;
+    }
+
+    private static List<String> ids(Stream<FaultKind> kinds) {
+        return kinds.map(FaultKind::id).toList();
+    }
+
+    private boolean more() {
+        return System.nanoTime() < endNanos && report.faults() < settings.maxFaults();
+    }
+
+    private void round(Machines machines, int round) throws IOException, InterruptedException {
+        String database = "chaos_" + round;
+        History history = new History(settings.directory().resolve("history-" + round + ".jsonl"));
+        try (history) {
+            try {
+                play(machines, database, history);
+            } catch (AssertionError | RuntimeException | SQLException | IOException e) {
+                history.violation("the round could not be ended: " + e.getMessage());
+                log.error("round {}", round, e);
+            }
+        }
+        report.add(history);
+        if (history.violations().isEmpty()) {
+            Files.delete(history.file());
+        }
+    }
+
+    private void play(Machines machines, String database, History history)
+            throws IOException, SQLException, InterruptedException {
+        List<Workload> workloads = List.of(
+                new UniqueInserts(history),
+                new BankTransfers(history),
+                new ListAppends(history),
+                new Counters(history),
+                new ReadModifyWrites(history),
+                new Tokens(history, machines.cluster(), database),
+                new Definitions(history));
+        prepare(machines, database, workloads);
+        try (Clients clients = new Clients(machines.cluster(), database, history)) {
+            for (Workload workload : workloads) {
+                boolean define = workload instanceof Definitions;
+                clients.start(
+                        workload,
+                        define ? 1 : machines.cluster().nodes().size(),
+                        define ? DEFINE_PAUSE : Duration.ZERO);
+            }
+            pause(LOAD_ONLY);
+            for (int i = 0;
+                    i < settings.faultsPerRound()
+                            && more()
+                            && history.violations().isEmpty();
+                    i++) {
+                fault(machines, database, history, schedule.next());
+            }
+            awaitRecovery(machines, history);
+        }
+        check(machines, database, history, workloads);
+    }
+
+    private static void prepare(Machines machines, String database, List<Workload> workloads) {
+        Poll.until("database " + database + " is made", Duration.ofMinutes(1), () -> {
+            int leader = machines.cluster().leader().index();
+            try (Connection connection = machines.cluster().node(leader).connect("", "");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("DROP DATABASE IF EXISTS " + database);
+                statement.execute("CREATE DATABASE " + database);
+                statement.execute("USE " + database);
+                for (Workload workload : workloads) {
+                    workload.prepare(statement);
+                }
+                return true;
+            }
+        });
+        machines.cluster().awaitHealthy();
+    }
+
+    private void fault(Machines machines, String database, History history, Fault fault)
+            throws IOException, InterruptedException {
+        if (!machines.can(fault.kind())) {
+            return;
+        }
+        Random random = new Random(fault.salt());
+        if (fault.kind().takesALog()) {
+            awaitRecovery(machines, history);
+        }
+        int leader = Poll.value(() -> "a leader; " + machines.cluster().describe(), RECOVERED, () -> machines.cluster()
+                .findLeader()
+                .map(TestNode::index));
+        int node = fault.leader()
+                ? leader
+                : (leader + 1 + random.nextInt(machines.cluster().nodes().size() - 1))
+                        % machines.cluster().nodes().size();
+        boolean overlaps = !machines.ready();
+        log.info("{} at node{}", fault, node + 1);
+        history.note("fault", fault + " at node" + (node + 1));
+        long from = history.millis();
+        Harm.Healing healing = Harm.Healing.NOTHING;
+        try {
+            healing = new Harm(machines, EngineUnderTest.isMySql()).begin(fault.kind(), node, random, database);
+            if (lasts(fault.kind())) {
+                pause(fault.hold());
+            }
+        } catch (SQLException | IOException e) {
+            history.note("skipped", fault + ": " + e);
+            log.info("{} could not be done: {}", fault, e.toString());
+            pause(fault.pause());
+            return;
+        } finally {
+            healing.heal();
+        }
+        history.note("healed", fault.toString());
+        long healed = history.millis();
+        Duration recovery = Duration.ofMillis(-1);
+        if (fault.awaitRecovery() || fault.kind().takesALog()) {
+            pause(Duration.ofSeconds(1)); // what was done must have been noticed before its end can be seen
+            awaitRecovery(machines, history);
+            recovery = Duration.ofMillis(history.millis() - healed);
+        }
+        pause(fault.pause());
+        Duration silence = history.longestSilence(from, history.millis());
+        log.info("{}: no write for {} ms, recovered after {} ms", fault, silence.toMillis(), recovery.toMillis());
+        report.fault(fault.group() + (overlaps ? ", overlapping" : ""), silence, recovery);
+    }
+
+    private static boolean lasts(FaultKind kind) {
+        return switch (kind) {
+            case DOWN,
+                    STOP_OPERATOR,
+                    STOP_ENGINE,
+                    STOP_BOTH,
+                    ISOLATE,
+                    CUT_OUT,
+                    CUT_IN,
+                    CUT_PAIR,
+                    SLOW,
+                    DRAIN,
+                    FATAL_STATEMENT,
+                    FILL_DISK,
+                    FAIL_DISK,
+                    JUMP_CLOCK -> true;
+            case KILL_OPERATOR,
+                    BACKUP,
+                    RESTORE,
+                    KILL_ENGINE,
+                    KILL_BOTH,
+                    KILL_MAJORITY,
+                    KILL_ALL,
+                    TERMINATE,
+                    RESET,
+                    ERRANT_ROW,
+                    MISSING_ROW,
+                    LOSE_ENGINE,
+                    TRANSFER,
+                    REMOVE,
+                    LOSE_INDEX,
+                    DAMAGE_ENGINE,
+                    DAMAGE_LOG,
+                    LOSE_LOG -> false;
+        };
+    }
+
+    /** Nobody helps a node; one that does not come back is a violation. */
+    private static void awaitRecovery(Machines machines, History history) {
+        try {
+            Poll.until(() -> "every node is ready again; " + machines.cluster().describe(), RECOVERED, machines::ready);
+        } catch (AssertionError e) {
+            history.violation("a node needs a human: " + e.getMessage());
+        }
+    }
+
+    /** All engines hold the same, and it is what clients were told. */
+    private void check(Machines machines, String database, History history, List<Workload> workloads)
+            throws IOException, SQLException, InterruptedException {
+        machines.cluster().awaitHealthy();
+        Map<String, String> first = content(machines, 0);
+        for (int node = 1; node < machines.cluster().nodes().size(); node++) {
+            Map<String, String> other = content(machines, node);
+            TreeSet<String> names = new TreeSet<>(first.keySet());
+            names.addAll(other.keySet());
+            for (String name : names) {
+                String here = first.getOrDefault(name, "(missing)");
+                String there = other.getOrDefault(name, "(missing)");
+                if (!here.equals(there)) {
+                    history.violation(name + " is " + here + " in the engine of node1, " + there + " in that of node"
+                            + (node + 1));
+                }
+            }
+        }
+        try (Connection connection = machines.cluster().node(0).connectEngine();
+                Statement statement = connection.createStatement()) {
+            statement.execute("USE " + database);
+            for (Workload workload : workloads) {
+                workload.check(statement);
+            }
+        }
+        if (history.violations().isEmpty()) {
+            try (Connection connection = machines.cluster().leader().connect("", "");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("DROP DATABASE " + database);
+            } catch (SQLException e) {
+                log.info("{} stays: {}", database, e.getMessage());
+            }
+        }
+    }
+
+    private static Map<String, String> content(Machines machines, int node)
+            throws IOException, SQLException, InterruptedException {
+        try (Connection connection = machines.cluster().node(node).connectEngine()) {
+            return Engines.content(connection);
+        }
+    }
+
+    private static void pause(Duration duration) throws InterruptedException {
+        boolean unused = new CountDownLatch(1).await(duration.toMillis(), TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,302 @@
+package io.shareddb.server.chaos;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.junit.internal.Trees;
+import io.shareddb.server.endtoend.DamagedFiles;
+import io.shareddb.server.endtoend.FatalStatement;
+import io.shareddb.server.endtoend.SmallDisk;
+import io.shareddb.server.layout.NodeLayout;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Does faults to nodes. One thread. */
+final class Harm {
+    private static final Logger log = LoggerFactory.getLogger(Harm.class);
+    private static final Duration ENDS = Duration.ofSeconds(30);
+    private static final int REPETITIONS = 5;
+    private static final int TWO_DAYS = 2 * 24 * 3600;
+
+    private final Machines machines;
+    private final TestCluster cluster;
+    private final boolean mySql;
+
+    /** Ends what lasts. */
+    interface Healing {
+        Healing NOTHING = () -> {};
+
+        void heal();
+    }
+
+    Harm(Machines machines, boolean mySql) {
+        this.machines = machines;
+        this.cluster = machines.cluster();
+        this.mySql = mySql;
+    }
+
+    /**
+     * Begins {@code kind} at {@code node}.
+     *
+     * @param database of the present round
+     */
+    Healing begin(FaultKind kind, int node, Random random, String database)
+            throws IOException, SQLException, InterruptedException {
+        Network network = machines.network();
+        switch (kind) {
+            case KILL_OPERATOR -> kill(cluster.node(node).operatorPid());
+            case KILL_ENGINE -> kill(cluster.node(node).enginePid());
+            case FATAL_STATEMENT -> {
+                return repeatFatalStatement(node, random);
+            }
+            case KILL_BOTH -> killBoth(node);
+            case KILL_MAJORITY -> {
+                for (int i = 0; i <= cluster.nodes().size() / 2; i++) {
+                    killBoth((node + i) % cluster.nodes().size());
+                }
+            }
+            case KILL_ALL -> cluster.nodes().forEach(each -> killBoth(each.index()));
+            case TERMINATE -> signal(cluster.node(node).operatorPid(), Processes::terminate);
+            case DOWN -> {
+                cluster.node(node).kill();
+                return () -> start(node);
+            }
+            case STOP_OPERATOR -> {
+                return stop(cluster.node(node).operatorPid());
+            }
+            case STOP_ENGINE -> {
+                return stop(cluster.node(node).enginePid());
+            }
+            case STOP_BOTH -> {
+                Healing operator = stop(cluster.node(node).operatorPid());
+                Healing engine = stop(cluster.node(node).enginePid());
+                return () -> {
+                    engine.heal();
+                    operator.heal();
+                };
+            }
+            case ISOLATE ->
+                others(node).forEach(other -> {
+                    network.cut(node, other);
+                    network.cut(other, node);
+                });
+            case CUT_OUT -> others(node).forEach(other -> network.cut(node, other));
+            case CUT_IN -> others(node).forEach(other -> network.cut(other, node));
+            case CUT_PAIR -> {
+                int other = others(node).get(random.nextInt(cluster.nodes().size() - 1));
+                network.cut(node, other);
+                network.cut(other, node);
+            }
+            case RESET -> others(node).forEach(other -> network.reset(node, other));
+            case SLOW -> {
+                Duration delay = Duration.ofMillis(100L + random.nextInt(300));
+                others(node).forEach(other -> network.delay(node, other, delay));
+            }
+            case ERRANT_ROW -> {
+                inEngine(
+                        node,
+                        "SET GLOBAL " + (mySql ? "super_read_only" : "rpl_semi_sync_master_enabled") + " = 0",
+                        "UPDATE " + database + ".counters SET n = n + 1000000 WHERE id = 0");
+                kill(cluster.node(node).operatorPid());
+            }
+            case MISSING_ROW ->
+                inEngine(
+                        node,
+                        mySql ? "SET GLOBAL super_read_only = 0" : "DO 0",
+                        "SET SESSION sql_log_bin = 0",
+                        "DELETE FROM " + database + ".counters");
+            case TRANSFER ->
+                machines.ask(
+                        node, "POST", "/v1/cluster/switchover", "{\"to\":null,\"force\":" + random.nextBoolean() + "}");
+            case DRAIN -> {
+                drain(node, true);
+                return () -> Poll.until("the node is drained no more", ENDS, () -> {
+                    drain(node, false);
+                    return true;
+                });
+            }
+            case BACKUP -> cluster.node(node).send("POST", "/v1/backups", "{\"verify\":true}");
+            case RESTORE -> {
+                InterruptedRestore restore = InterruptedRestore.start(cluster, random);
+                if (random.nextInt(4) > 0) {
+                    kill(
+                            random.nextBoolean()
+                                    ? cluster.node(node).operatorPid()
+                                    : cluster.node(node).enginePid());
+                }
+                return restore::assertWholeOrNothing;
+            }
+            case FILL_DISK -> {
+                SmallDisk disk = machines.disk(node);
+                disk.fill();
+                return () -> empty(disk);
+            }
+            case FAIL_DISK -> {
+                SmallDisk disk = machines.disk(node);
+                disk.fail();
+                return () -> replace(node, disk);
+            }
+            case JUMP_CLOCK -> {
+                Clock clock = machines.clock(node);
+                clock.set(random.nextInt(-TWO_DAYS, TWO_DAYS));
+                return () -> clock.set(0);
+            }
+            case REMOVE -> {
+                String id = cluster.node(node).status().path("memberId").asText();
+                machines.ask(others(node).get(0), "DELETE", "/v1/nodes/" + id, "{}");
+                whileDown(node, Harm::loseAll);
+            }
+            case LOSE_ENGINE -> whileDown(node, layout -> lose(layout.data()));
+            case LOSE_INDEX -> whileDown(node, layout -> lose(layout.archive()));
+            case LOSE_LOG -> whileDown(node, layout -> lose(layout.log()));
+            case DAMAGE_ENGINE -> whileDown(node, DamagedFiles::cutEngine);
+            case DAMAGE_LOG -> whileDown(node, DamagedFiles::flipInLog);
+        }
+        return network::heal;
+    }
+
+    /** As an application does that tries again after each error. */
+    private Healing repeatFatalStatement(int node, Random random) {
+        FatalStatement fatal = FatalStatement.watch(cluster.nodes());
+        String before = random.nextBoolean() ? "DO 0" : "BEGIN";
+        String end = random.nextBoolean() ? "" : " FOR UPDATE"; // the leader's
+        Thread client = new Thread(
+                () -> {
+                    for (int i = 0; i < REPETITIONS; i++) {
+                        try (Connection connection = cluster.node(node).connect("", "");
+                                Statement statement = connection.createStatement()) {
+                            statement.execute(before);
+                            statement.execute(FatalStatement.READ + " FROM DUAL" + end);
+                        } catch (SQLException e) {
+                            log.debug("a statement that ends engines: {}", e.getMessage());
+                        }
+                    }
+                },
+                "fatal-client");
+        client.setDaemon(true);
+        client.start();
+        return () -> {
+            fatal.close();
+            log.info("engines ended by a statement: {}", fatal.endings());
+        };
+    }
+
+    private static void empty(SmallDisk disk) {
+        try {
+            disk.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** As somebody does who turns the machine off, puts another disk into it, and turns it on. */
+    private void replace(int node, SmallDisk disk) {
+
+        try {
+            machines.killAllOf(cluster.node(node));
+            disk.replace();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            start(node);
+        }
+    }
+
+    private void start(int node) {
+        try {
+            cluster.node(node).start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<Integer> others(int node) {
+        return cluster.nodes().stream()
+                .map(TestNode::index)
+                .filter(other -> other != node)
+                .toList();
+    }
+
+    private interface Signal {
+        void to(long pid);
+    }
+
+    /** A process that is gone already needs none. */
+    private static void signal(long pid, Signal signal) {
+        if (pid > 0) {
+            signal.to(pid);
+        }
+    }
+
+    private static void kill(long pid) {
+        signal(pid, Processes::kill);
+    }
+
+    private void killBoth(int node) {
+        long engine = cluster.node(node).enginePid();
+        kill(cluster.node(node).operatorPid());
+        kill(engine);
+    }
+
+    private static Healing stop(long pid) {
+        signal(pid, Processes::stop);
+        return () -> signal(Processes.alive(pid) ? pid : 0, Processes::resume);
+    }
+
+    private void inEngine(int node, String... sql) throws IOException, SQLException, InterruptedException {
+        try (Connection connection = cluster.node(node).connectEngine();
+                Statement statement = connection.createStatement()) {
+            for (String one : sql) {
+                statement.execute(one);
+            }
+        }
+    }
+
+    private interface FileHarm {
+        void to(NodeLayout layout) throws IOException;
+    }
+
+    private void whileDown(int node, FileHarm harm) throws IOException {
+        cluster.node(node).kill();
+        try {
+            harm.to(cluster.node(node).layout());
+        } finally {
+            start(node);
+        }
+    }
+
+    private void drain(int node, boolean on) throws IOException, InterruptedException {
+        machines.ask(node, "POST", "/v1/nodes/node" + (node + 1) + (on ? "/drain" : "/resume"), "{}");
+    }
+
+    /** All that a node has written but for what it told people. */
+    private static void loseAll(NodeLayout layout) throws IOException {
+        try (Stream<Path> files = Files.list(layout.directory())) {
+            for (Path file : files.toList()) {
+                if (Files.isDirectory(file)) {
+                    Trees.delete(file);
+                } else if (file.toString().endsWith(".json") || file.toString().endsWith("engine.port")) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    private static void lose(Path directory) throws IOException {
+        if (Files.exists(directory)) {
+            Trees.delete(directory);
+        }
+    }
+}

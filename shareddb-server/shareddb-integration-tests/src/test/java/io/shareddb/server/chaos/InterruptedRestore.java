@@ -1,0 +1,91 @@
+package io.shareddb.server.chaos;
+
+import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.server.endtoend.DatabaseState;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A rollback of rows and definitions in a database of its own, which other faults may hit. */
+record InterruptedRestore(TestCluster cluster, int leader, String operation, List<String> earlier, List<String> later) {
+    private static final Logger log = LoggerFactory.getLogger(InterruptedRestore.class);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final String DATABASE = "restored";
+    private static final String STAGING = "SHOW DATABASES LIKE 'shareddb_restore%'";
+
+    /** Returns at a random moment soon after the restore has begun to write. */
+    static InterruptedRestore start(TestCluster cluster, Random random)
+            throws IOException, SQLException, InterruptedException {
+        int leader = cluster.findLeader()
+                .orElseThrow(() -> new IOException("no node leads"))
+                .index();
+        try (Connection connection = cluster.node(leader).connect("", "&allowMultiQueries=true");
+                Statement statement = connection.createStatement()) {
+            statement.execute("""
+                DROP DATABASE IF EXISTS restored; CREATE DATABASE restored; USE restored;
+                CREATE TABLE parents (id INT PRIMARY KEY); INSERT INTO parents VALUES (1), (2);
+                CREATE TABLE children (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES parents (id));
+                INSERT INTO children VALUES (1); CREATE VIEW seen AS SELECT id FROM children;
+                CREATE TRIGGER shift BEFORE INSERT ON parents FOR EACH ROW SET NEW.id = NEW.id + 100""");
+            String seq = Rows.column(statement, "SELECT @@shareddb_seq").get(0);
+            List<String> earlier = DatabaseState.of(connection, DATABASE);
+            statement.execute("DELETE FROM parents WHERE id = 2; ALTER TABLE children ADD n INT; DROP VIEW seen");
+            List<String> later = DatabaseState.of(connection, DATABASE);
+            String answer = cluster.node(leader)
+                    .send("POST", "/v1/rollback", "{\"toSeq\":\"" + seq + "\",\"only\":[\"restored\"]}")
+                    .body();
+            String operation =
+                    ClusterJson.mapper().readTree(answer).at("/operation/id").asText();
+            if (operation.isEmpty()) {
+                throw new IOException(answer);
+            }
+            InterruptedRestore restore = new InterruptedRestore(cluster, leader, operation, earlier, later);
+            Poll.until(
+                    "the restore writes",
+                    LIMIT,
+                    () -> !restore.state().equals("running")
+                            || !Rows.column(statement, STAGING).isEmpty());
+            TimeUnit.MILLISECONDS.sleep(random.nextInt(800));
+            return restore;
+        }
+    }
+
+    /** Empty once the node that ran it has forgotten it. */
+    private String state() throws IOException, InterruptedException {
+        String answer = cluster.node(leader)
+                .send("GET", "/v1/operations/" + operation + "?here=true", "")
+                .body();
+        return ClusterJson.mapper().readTree(answer).path("state").asText();
+    }
+
+    void assertWholeOrNothing() {
+        String told = Poll.value(
+                () -> "the restore ends", LIMIT, () -> Optional.of(state()).filter(state -> !state.equals("running")));
+        List<String> found = Poll.value(() -> "clients write again", LIMIT, () -> {
+            try (Connection connection = cluster.node(
+                                    cluster.findLeader().orElseThrow().index())
+                            .connect(DATABASE, "");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("DELETE FROM parents WHERE id = 0");
+                List<String> all = new ArrayList<>(DatabaseState.of(connection, DATABASE));
+                all.addAll(Rows.column(statement, STAGING));
+                return Optional.of(all);
+            }
+        });
+        log.info("restore: told='{}' applied={}", told, found.equals(earlier));
+        if (!found.equals(earlier) && (told.equals("done") || !found.equals(later))) {
+            throw new AssertionError("a restore that is '" + told + "' left " + found);
+        }
+    }
+}

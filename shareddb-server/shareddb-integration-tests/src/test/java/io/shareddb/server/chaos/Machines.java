@@ -1,0 +1,177 @@
+package io.shareddb.server.chaos;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.junit.internal.Trees;
+import io.shareddb.server.config.Setting;
+import io.shareddb.server.endtoend.SmallDisk;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Gives each node of a cluster its own network, disk and clock, so that a run can break them. Thread-safe. */
+final class Machines implements AutoCloseable {
+    private static final int DISK_MEGABYTES = 4_000;
+    private static final Duration LIMIT = Duration.ofSeconds(40);
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+
+    private final TestCluster cluster;
+    private final Network network;
+    private final Map<Integer, SmallDisk> disks = new HashMap<>();
+    private final Map<Integer, Clock> clocks = new HashMap<>();
+
+    /**
+     * Prepares the nodes of {@code cluster}, which have not started, and takes ownership of it.
+     *
+     * @param kinds the planned faults; {@link #can} tells which of them this machine permits
+     */
+    Machines(TestCluster cluster, List<FaultKind> kinds) throws IOException, InterruptedException {
+        this.cluster = cluster;
+        this.network = Network.open(cluster.nodes().stream()
+                .map(node -> Set.of(node.mysqlPort(), node.apiPort(), node.apiPort() + 1))
+                .toList());
+        for (TestNode node : cluster.nodes()) {
+            useNetwork(node);
+            if (kinds.stream().anyMatch(FaultKind::needsDisk)) {
+                mountDisk(node);
+            }
+            if (kinds.contains(FaultKind.JUMP_CLOCK)) {
+                Clock.of(file(node, "clock")).ifPresent(clock -> {
+                    clocks.put(node.index(), clock);
+                    clock.environment().forEach(node::setEnvironment);
+                });
+            }
+        }
+    }
+
+    private void useNetwork(TestNode node) throws IOException {
+        Path hosts = file(node, "hosts");
+        network.writeHosts(node.index(), hosts);
+        String peers = cluster.nodes().stream()
+                .map(peer -> Network.name(peer.index()) + ":" + peer.apiPort())
+                .collect(Collectors.joining(","));
+        node.set(Setting.ADVERTISE_HOST, Network.name(node.index()))
+                .set(Setting.PEERS, peers)
+                .set(Setting.WHITELIST, "127.0.0.0/8")
+                // The report's figures should come from the JVM flags of production.
+                .setEnvironment(
+                        "_JAVA_OPTIONS",
+                        "-XX:TieredStopAtLevel=4 -Dio.netty.leakDetection.level=simple -Djdk.net.hosts.file=" + hosts);
+    }
+
+    private void mountDisk(TestNode node) throws IOException {
+        SmallDisk.mount(node.layout().directory(), file(node, "disk"), DISK_MEGABYTES)
+                .ifPresent(disk -> {
+                    disks.put(node.index(), disk);
+                    node.set(Setting.DISK_WARN, "1GB")
+                            .set(Setting.DISK_REFUSE, "300MB")
+                            .set(Setting.LOG_RETENTION_SIZE, "1GB");
+                });
+    }
+
+    /** Returns a file that belongs to the node but is not on its disk. */
+    private Path file(TestNode node, String extension) {
+        return cluster.directory().resolve(node.name() + "." + extension);
+    }
+
+    TestCluster cluster() {
+        return cluster;
+    }
+
+    Network network() {
+        return network;
+    }
+
+    SmallDisk disk(int node) {
+        return Objects.requireNonNull(disks.get(node));
+    }
+
+    Clock clock(int node) {
+        return Objects.requireNonNull(clocks.get(node));
+    }
+
+    /** Tells whether this machine permits the fault. */
+    boolean can(FaultKind kind) {
+        int count = cluster.nodes().size();
+        return (!kind.needsDisk() || disks.size() == count) && (kind != FaultKind.JUMP_CLOCK || clocks.size() == count);
+    }
+
+    /** Tells whether every node serves and votes. */
+    boolean ready() {
+        return cluster.nodes().stream()
+                .allMatch(node -> node.isReady() && node.status().path("votes").asBoolean());
+    }
+
+    /** Kills the node and its scratch engines without reading its files. */
+    void killAllOf(TestNode node) {
+        node.kill();
+        Poll.until("no process of " + node + " runs", LIMIT, () -> {
+            List<Long> left = ProcessHandle.allProcesses()
+                    .map(ProcessHandle::pid)
+                    .filter(pid -> Processes.mentions(pid, node.layout().directory()))
+                    .toList();
+            left.forEach(Processes::kill);
+            return left.isEmpty();
+        });
+    }
+
+    /**
+     * Requests an operation and waits for its end.
+     *
+     * @throws IOException unless the operation succeeds
+     */
+    void ask(int index, String method, String path, String body) throws IOException {
+        TestNode node = cluster.node(index);
+        HttpResponse<String> answer = node.send(method, path, body);
+        JsonNode operation = JSON.readTree(answer.body()).path("operation");
+        if (operation.path("state").asText().equals("running")) {
+            String progress = "/v1/operations/" + operation.path("id").asText();
+            try {
+                operation = Poll.value(() -> path + " ends", LIMIT, () -> Optional.of(
+                                JSON.readTree(node.send("GET", progress, "").body()))
+                        .filter(now -> !now.path("state").asText().equals("running")));
+            } catch (AssertionError e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        }
+        if (answer.statusCode() / 100 != 2
+                || !(operation.isMissingNode()
+                        || operation.path("state").asText().equals("done"))) {
+            throw new IOException(path + " " + body + ": " + answer.statusCode() + " " + answer.body() + operation);
+        }
+    }
+
+    /** Deletes the nodes' files after {@link #close}. Keeps the operators' logs, which explain long pauses. */
+    void delete() throws IOException {
+        for (TestNode node : cluster.nodes()) {
+            if (Files.exists(node.layout().operatorLog())) {
+                Files.move(node.layout().operatorLog(), file(node, "log"));
+            }
+            Trees.delete(node.layout().directory());
+            Files.deleteIfExists(file(node, "disk"));
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            cluster.close();
+        } finally {
+            network.close();
+            disks.values().forEach(SmallDisk::close);
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** What the management API tells of clients of three nodes, and does to them. */
+@OnFeatureCluster
+class ActivityIT {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void start(TestCluster shared) throws IOException, SQLException {
+        cluster = shared;
+
+        try (Connection connection = cluster.node(0).connect("");
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE DATABASE shop");
+            statement.execute("CREATE TABLE shop.product (id INT PRIMARY KEY, price INT)");
+            statement.execute("INSERT INTO shop.product VALUES (1, 10), (2, 20), (3, 30)");
+        }
+    }
+
+    private static HttpResponse<String> ask(int node, String method, String path)
+            throws IOException, InterruptedException {
+        return ApiContract.sendLocally(HTTP, request(node, method, path).build());
+    }
+
+    private static HttpRequest.Builder request(int node, String method, String path) {
+        return HttpRequest.newBuilder(URI.create(cluster.node(node).url() + path))
+                .timeout(Duration.ofSeconds(10))
+                .method(method, HttpRequest.BodyPublishers.noBody());
+    }
+
+    /** As the account {@code app}. */
+    private static HttpResponse<String> askAsApp(int node, String method, String path)
+            throws IOException, InterruptedException {
+        String login = Base64.getEncoder().encodeToString("app:x".getBytes(StandardCharsets.UTF_8));
+        HttpRequest request = request(node, method, path)
+                .header("Authorization", "Basic " + login)
+                .build();
+        return ApiContract.send(HTTP, request);
+    }
+
+    private static JsonNode get(int node, String path) throws IOException, InterruptedException {
+        HttpResponse<String> answer = ask(node, "GET", path);
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return JSON.readTree(answer.body());
+    }
+
+    private static Optional<JsonNode> find(JsonNode list, Predicate<JsonNode> wanted) {
+        return StreamSupport.stream(list.path("items").spliterator(), false)
+                .filter(wanted)
+                .findFirst();
+    }
+
+    private static JsonNode await(int node, String path, Predicate<JsonNode> wanted) {
+        JsonNode[] last = new JsonNode[1];
+        return Poll.value(() -> path + " has it; " + last[0], LIMIT, () -> {
+            last[0] = get(node, path);
+            return find(last[0], wanted);
+        });
+    }
+
+    private static Predicate<JsonNode> has(String field, String text) {
+        return item -> item.path(field).asText().contains(text);
+    }
+
+    private static CompletableFuture<Void> execute(int node, String sql) {
+        return CompletableFuture.runAsync(() -> {
+            try (Connection connection = cluster.node(node).connect("shop");
+                    Statement statement = connection.createStatement()) {
+                statement.execute(sql);
+            } catch (SQLException e) {
+                throw new CompletionException(e);
+            }
+        });
+    }
+
+    /** All three are clients of different nodes, and the leader's engine executes what they send. */
+    @Test
+    void sessionTellsWhoBlocksItAndWhoDoesCanBeEnded() throws Exception {
+        int leader = cluster.leader().index();
+        int blocking = (leader + 1) % cluster.nodes().size();
+        int blocked = (leader + 2) % cluster.nodes().size();
+        try (Connection holder = cluster.node(blocking).connect("shop");
+                Statement holds = holder.createStatement()) {
+            holder.setAutoCommit(false);
+            holds.execute("UPDATE product SET price = 11 WHERE id = 1");
+            CompletableFuture<Void> waits = execute(blocked, "UPDATE product SET price = 12 WHERE id = 1");
+
+            JsonNode waiting = await(leader, "/v1/sessions", has("state", "waiting for lock"));
+            JsonNode idle = await(
+                    leader, "/v1/sessions", has("id", waiting.path("blockedBy").asText("none")));
+
+            assertThat(waiting.path("statement").asText()).contains("price = 12");
+            assertThat(waiting.path("node").asText()).isEqualTo("node" + (blocked + 1));
+            assertThat(waiting.path("engineNode").asText()).isEqualTo("node" + (leader + 1));
+            assertThat(idle.path("state").asText()).isEqualTo("idle in transaction");
+            assertThat(idle.path("statement").asText()).contains("price = 11");
+            assertThat(idle.path("transaction").path("rows").asInt()).isEqualTo(1);
+            assertThat(idle.path("tiedBy").toString()).contains("transaction");
+
+            await(
+                    leader,
+                    "/v1/sessions",
+                    item -> item.path("id").equals(waiting.path("id"))
+                            && item.path("seconds").asDouble() > 2.5); // the engine is asked what long ones wait for
+            String path = "/v1/sessions/" + idle.path("id").asText();
+            assertThat(ask(blocked, "DELETE", path).statusCode()).isEqualTo(204);
+
+            waits.join();
+            assertThatThrownBy(() -> holds.execute("COMMIT")).isInstanceOf(SQLException.class);
+        }
+        JsonNode slow = await(leader, "/v1/statements/slow?range=1h", has("text", "price = 12"));
+        assertThat(slow.path("reason").asText()).contains("for a lock held by root from");
+    }
+
+    @Test
+    void statementIsEndedOnWhicheverNodeItRuns() throws Exception {
+        int follower = cluster.follower().index();
+        CompletableFuture<Void> sleeps = execute(follower, "SELECT SLEEP(60), COUNT(*) FROM product");
+        JsonNode running = await(cluster.leader().index(), "/v1/sessions", has("statement", "SLEEP(60)"));
+
+        String path = "/v1/sessions/" + running.path("id").asText() + "/query";
+        assertThat(ask(cluster.leader().index(), "DELETE", path).statusCode()).isEqualTo(204);
+
+        assertThat(sleeps.handle((done, failure) -> true)).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(ask(0, "DELETE", "/v1/sessions/1").statusCode()).isEqualTo(404);
+        assertThat(ask(0, "DELETE", "/v1/sessions/x").statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void statementsAreAddedUpOverNodesWithoutTheirValues() throws Exception {
+        for (TestNode node : cluster.nodes()) {
+            execute(node.index(), "SELECT id, 'secret' FROM product WHERE price > " + node.index())
+                    .join();
+        }
+        JsonNode counted = await(
+                0, "/v1/statements", item -> has("text", "SELECT id, ? FROM").test(item));
+        assertThat(counted.path("text").asText()).isEqualTo("SELECT id, ? FROM product WHERE price > ?");
+        assertThat(counted.path("count").asInt()).isEqualTo(cluster.nodes().size());
+        assertThat(counted.path("rowsSent").asDouble()).isEqualTo(3);
+        assertThat(counted.path("leaderShare").asDouble()).isLessThan(1);
+        assertThat(counted.path("fullScanShare").asDouble()).isEqualTo(1);
+        assertThat(ask(0, "GET", "/v1/statements?range=1y").statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void accountWithoutPrivilegesSeesItsOwnSessionsAlone() throws Exception {
+        int follower = cluster.follower().index();
+        execute(follower, "CREATE USER app IDENTIFIED BY 'x'").join();
+        try (Connection others = cluster.node(follower).connect("shop")) {
+            assertThat(others.isValid(5)).isTrue();
+            JsonNode known = await(follower, "/v1/sessions", has("user", "root"));
+
+            HttpResponse<String> seen = askAsApp(follower, "GET", "/v1/sessions");
+            assertThat(seen.statusCode()).as(seen.body()).isEqualTo(200);
+            assertThat(seen.body()).doesNotContain("root");
+            assertThat(askAsApp(follower, "GET", "/v1/statements").statusCode()).isEqualTo(403);
+            String path = "/v1/sessions/" + known.path("id").asText();
+            assertThat(askAsApp(cluster.leader().index(), "DELETE", path).statusCode())
+                    .isEqualTo(403);
+        }
+        assertThat(get(follower, "/v1/statements").toString())
+                .contains("IDENTIFIED BY ?")
+                .doesNotContain("'x'");
+    }
+
+    @Test
+    void nodeThatDoesNotAnswerIsNamed() throws Exception {
+        TestNode follower = cluster.follower();
+        long pid = follower.operatorPid();
+        Processes.stop(pid);
+        try {
+            for (String path : new String[] {"/v1/sessions", "/v1/statements", "/v1/statements/slow"}) {
+
+                JsonNode partly = get(cluster.leader().index(), path);
+                assertThat(partly.path("missing").toString()).isEqualTo("[\"" + follower.name() + "\"]");
+            }
+        } finally {
+            Processes.resume(pid);
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.replication.engine.managed.EngineBinaries;
+import io.shareddb.server.config.Setting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A database that was there first, and was in use, becomes a cluster's. */
+class AdoptionIT {
+    private static final Duration LONG = Duration.ofMinutes(2);
+
+    private static final List<String> SCHEMA = List.of(
+            "CREATE DATABASE rental",
+            "CREATE TABLE rental.actor (actor_id SMALLINT UNSIGNED AUTO_INCREMENT PRIMARY KEY, last_name VARCHAR(45) NOT NULL,"
+                    + " last_update TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP ON UPDATE CURRENT_TIMESTAMP)",
+            "CREATE TABLE rental.film (film_id SMALLINT UNSIGNED AUTO_INCREMENT PRIMARY KEY, title VARCHAR(128) NOT NULL,"
+                    + " rental_rate DECIMAL(4,2) NOT NULL DEFAULT 4.99, rating ENUM('G','PG','R') DEFAULT 'G',"
+                    + " special_features SET('Trailers','Commentaries'), description TEXT, poster BLOB)",
+            "CREATE TABLE rental.film_actor (actor_id SMALLINT UNSIGNED, film_id SMALLINT UNSIGNED, PRIMARY KEY"
+                    + " (actor_id, film_id), FOREIGN KEY (actor_id) REFERENCES rental.actor (actor_id) ON UPDATE CASCADE,"
+                    + " FOREIGN KEY (film_id) REFERENCES rental.film (film_id) ON UPDATE CASCADE)",
+            "CREATE TABLE rental.without_key (note VARCHAR(20))",
+            "CREATE TABLE rental.payment (writer INT, number INT, amount DECIMAL(5,2) DEFAULT 1.5, PRIMARY KEY (writer, number))",
+            "CREATE TABLE rental.audit (id INT AUTO_INCREMENT PRIMARY KEY, writer INT)",
+            "CREATE TRIGGER rental.paid AFTER INSERT ON rental.payment FOR EACH ROW"
+                    + " INSERT INTO rental.audit (writer) VALUES (NEW.writer)",
+            "CREATE VIEW rental.cast_list AS SELECT f.title, a.last_name FROM rental.film f"
+                    + " JOIN rental.film_actor USING (film_id) JOIN rental.actor a USING (actor_id)",
+            "CREATE PROCEDURE rental.films() SELECT COUNT(*) FROM rental.film",
+            "INSERT INTO rental.actor (last_name) VALUES ('GUINESS'), ('WAHLBERG'), ('JÖRGENSEN')",
+            "INSERT INTO rental.film (title, special_features, poster) VALUES ('ACADEMY DINOSAUR', 'Trailers', x'00ff27'),"
+                    + " ('ACE GOLDFINGER', NULL, NULL)",
+            "INSERT INTO rental.film_actor VALUES (1, 1), (2, 1), (3, 2)",
+            "INSERT INTO rental.without_key VALUES ('one'), ('one'), (NULL)",
+            "CREATE USER 'app'@'%' IDENTIFIED BY 'app'",
+            "GRANT SELECT, INSERT, UPDATE, DELETE ON rental.* TO 'app'@'%'");
+
+    @TempDir
+    Path directory;
+
+    private final List<ExternalServer> engines = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init") // by build
+    private TestCluster cluster;
+
+    @BeforeEach
+    void build() throws IOException {
+        cluster = TestCluster.builder().build();
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+        engines.forEach(ExternalServer::close);
+    }
+
+    @Test
+    void databaseInUseMovesIntoAClusterAndOutlivesItsServer() throws Exception {
+        EngineBinaries binaries = EngineUnderTest.binaries();
+        ExternalServer original = engine(
+                binaries,
+                ExternalServer.template(binaries, directory.resolve("template")),
+                "original",
+                FreePorts.block(1));
+        original.start();
+        execute(original, SCHEMA);
+        List<String> proxies = cluster.nodes().stream()
+                .map(node -> "jdbc:mysql://127.0.0.1:" + node.mysqlPort() + ExternalServer.OPTIONS)
+                .toList();
+        try (Payments payments = Payments.start(original, proxies)) {
+            payments.awaitMore(200);
+            original.assignTo(cluster.node(0));
+            cluster.startNodes();
+            cluster.awaitReady();
+            payments.awaitMore(100); // through the nodes now
+
+            cluster.node(0).stop();
+            original.kill();
+            payments.awaitMore(100);
+
+            original.start();
+            cluster.node(0).start();
+            cluster.awaitReady();
+            payments.awaitMore(50);
+            payments.stop();
+            for (TestNode node : cluster.nodes()) {
+                Poll.until(() -> "no payment is missing in " + node.status(), LONG, () -> payments.missing(node)
+                        .isEmpty());
+            }
+            assertThat(payments.throughProxies()).isPositive();
+        }
+        cluster.assertEnginesEqual();
+        try (Connection connection = cluster.node(1).connect("");
+                Statement statement = connection.createStatement()) {
+            assertThat(Engines.column(statement, "SELECT last_name FROM rental.cast_list ORDER BY 1"))
+                    .containsExactly("GUINESS", "JÖRGENSEN", "WAHLBERG");
+            assertThat(Engines.column(statement, "SHOW GRANTS FOR 'app'@'%'")).hasSize(2);
+        }
+    }
+
+    @Test
+    void twoDatabasesFormNothingUntilOneIsNamed() throws Exception {
+        EngineBinaries binaries = EngineUnderTest.binaries();
+        Path template = ExternalServer.template(binaries, directory.resolve("template"));
+        int enginePort = FreePorts.block(2);
+        ExternalServer first = engine(binaries, template, "first", enginePort);
+        ExternalServer second = engine(binaries, template, "second", enginePort + 1);
+        first.start();
+        second.start();
+        execute(first, SCHEMA);
+        execute(
+                second,
+                List.of(
+                        "CREATE DATABASE rental",
+                        "CREATE TABLE rental.film (film_id INT)",
+                        "INSERT INTO rental.film VALUES (1)",
+                        "CREATE DATABASE office",
+                        "CREATE TABLE office.desk (id INT PRIMARY KEY)"));
+        first.assignTo(cluster.node(0));
+        second.assignTo(cluster.node(1));
+        cluster.startNodes();
+        for (TestNode node : cluster.nodes()) {
+            Poll.until(
+                    () -> "refused: " + node.status(), LONG, () -> node.reason().contains("They differ"));
+            assertThat(node.reason())
+                    .startsWith("2 engines hold data: ")
+                    .contains("database office is on node2 only", "table rental.payment is on node1 only")
+                    .contains("table rental.film is defined differently")
+                    .contains("rows of table rental.film: 2 on node1, 1 on node2")
+                    .contains("account 'app'@'%' is on node1 only")
+                    .contains("Set ADOPT=")
+                    .contains("DELETED");
+        }
+        assertThat(Engines.content(second.connect())).containsKey("table `office`.`desk`");
+        cluster.nodes().forEach(TestNode::stop);
+        cluster.nodes().forEach(node -> node.set(Setting.ADOPT, "node1"));
+        cluster.startNodes();
+        cluster.assertEnginesEqual();
+        assertThat(Engines.content(second.connect()))
+                .containsKey("table `rental`.`payment`")
+                .doesNotContainKey("table `office`.`desk`");
+    }
+
+    @Test
+    void newNodeWithAnEngineFolderOfSomebodyElseIsRefused() throws Exception {
+        Path data = Files.createDirectories(cluster.node(0).layout().data());
+        Files.writeString(data.resolve("ibdata1"), "precious");
+        cluster.node(0).start();
+        assertThatThrownBy(cluster::awaitReady)
+                .hasMessageContaining(data + " holds an engine's files, but this node is in no cluster yet");
+        assertThat(data.resolve("ibdata1")).hasContent("precious");
+    }
+
+    private static void execute(ExternalServer engine, List<String> statements) throws SQLException {
+        try (Connection connection = engine.connect();
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    private ExternalServer engine(EngineBinaries binaries, Path data, String name, int port) throws IOException {
+        List<String> options = binaries.product() == EngineBinaries.Product.MARIADB
+                ? ExternalServer.DOCUMENTED.subList(0, 1) // log_bin, which alone is required
+                : ExternalServer.DOCUMENTED_MYSQL;
+        ExternalServer engine = new ExternalServer(binaries, data, directory.resolve(name), port, options);
+        engines.add(engine);
+        return engine;
+    }
+}

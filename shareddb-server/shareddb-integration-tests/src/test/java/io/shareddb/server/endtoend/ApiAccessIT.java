@@ -1,0 +1,440 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.shareddb.api.audit.AuditChain;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.server.layout.ClusterSecretFile;
+import io.shareddb.testing.Tags;
+import java.io.StringReader;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Who may ask the management API of three nodes, the secrets that it keeps, and its audit log. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@OnFeatureCluster
+class ApiAccessIT {
+    private static final String ROOT = basic("root", TestCluster.DEFAULT_PASSWORD);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String VALUE = "the value of a secret";
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    @TempDir
+    static Path directory;
+
+    private static TestCluster cluster;
+
+    private static int leader;
+    private static int follower;
+
+    @BeforeAll
+    static void start(TestCluster shared) throws Exception {
+        cluster = shared;
+
+        leader = cluster.leader().index();
+        follower = cluster.follower().index();
+    }
+
+    private static String basic(String user, String password) {
+        return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static HttpResponse<String> send(
+            int node, String method, String path, String body, String authorization, String... headers)
+            throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create(cluster.node(node).url() + path))
+                .timeout(Duration.ofSeconds(20))
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(body));
+        if (!authorization.isEmpty()) {
+            request.header("Authorization", authorization);
+        }
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        return ApiContract.send(HTTP, request.build());
+    }
+
+    private static JsonNode json(int node, String method, String path, String body, String authorization)
+            throws Exception {
+        HttpResponse<String> answer = send(node, method, path, body, authorization);
+        assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 299);
+        return JSON.readTree(answer.body());
+    }
+
+    private static void sql(String... statements) throws Exception {
+        try (Connection connection = cluster.node(leader).connect("");
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    @Test
+    void whateverIsNotDescribedAsOpenNeedsALogin() throws Exception {
+        JsonNode api = json(follower, "GET", "/v1/openapi.json", "", "");
+        List<String> open = new ArrayList<>();
+        api.path("paths")
+                .properties()
+                .forEach(path -> path.getValue().properties().forEach(method -> {
+                    String name = method.getKey().toUpperCase(Locale.ROOT);
+                    if (name.equals("PARAMETERS")) {
+                        return;
+                    }
+                    String concrete = path.getKey().replaceAll("\\{[a-z]+}", "node1");
+                    try {
+                        int status = send(follower, name, concrete, "", "").statusCode();
+                        if (status != 401) {
+                            open.add(name + " " + path.getKey());
+                        }
+                    } catch (Exception e) {
+                        throw new AssertionError(name + " " + concrete, e);
+                    }
+                }));
+        assertThat(open)
+                .containsExactlyInAnyOrder(
+                        "GET /v1/openapi.json",
+                        "POST /v1/session",
+                        "DELETE /v1/session",
+                        "GET /logout",
+                        "GET /metrics",
+                        "GET /livez",
+                        "GET /readyz",
+                        "GET /primary");
+    }
+
+    @Test
+    void accountsHaveTheRightsThatTheDatabaseGivesThemThere() throws Exception {
+        sql(
+                "CREATE USER app@'%' IDENTIFIED BY 'x'",
+                "CREATE USER far@'10.1.1.1' IDENTIFIED BY 'x'",
+                "CREATE USER locked@'%' IDENTIFIED BY 'x' ACCOUNT LOCK");
+        assertThat(json(follower, "GET", "/v1/session", "", ROOT).path("scope").asText())
+                .isEqualTo("admin");
+        assertThat(json(follower, "GET", "/v1/session", "", basic("app", "x"))
+                        .path("scope")
+                        .asText())
+                .isEqualTo("write");
+        assertThat(send(follower, "POST", "/v1/cluster/switchover", "{}", basic("app", "x"))
+                        .statusCode())
+                .isEqualTo(403);
+        assertThat(send(follower, "GET", "/v1/audit", "", basic("app", "x")).statusCode())
+                .isEqualTo(403);
+        for (String user : List.of("far", "locked", "nobody")) {
+            assertThat(send(follower, "GET", "/v1/session", "", basic(user, "x"))
+                            .statusCode())
+                    .as(user)
+                    .isEqualTo(401);
+        }
+    }
+
+    @Test
+    void secretIsForThoseWhoHaveATokenForItAndNowhereElse() throws Exception {
+        String body = "{\"value\":\"" + VALUE + "\"}";
+        assertThat(json(follower, "PUT", "/v1/secrets/KEY", body, ROOT)
+                        .path("version")
+                        .asInt())
+                .isEqualTo(1);
+        JsonNode token =
+                json(leader, "POST", "/v1/tokens", "{\"name\":\"shop\",\"scope\":\"secrets\",\"days\":1}", ROOT);
+        String bearer = "Bearer " + token.path("token").asText();
+        for (TestNode node : cluster.nodes()) {
+            Poll.until("node " + node.index() + " has it", Duration.ofSeconds(10), () -> send(
+                            node.index(), "GET", "/v1/secrets/KEY", "", bearer)
+                    .body()
+                    .contains(VALUE));
+            assertThat(send(node.index(), "GET", "/v1/cluster", "", bearer).statusCode())
+                    .isEqualTo(403);
+            assertThat(Files.readString(node.layout().operatorLog()))
+                    .doesNotContain(VALUE)
+                    .doesNotContain(token.path("token").asText());
+        }
+        assertThat(send(follower, "GET", "/v1/secrets/KEY", "", basic("root", "wrong"))
+                        .statusCode())
+                .isEqualTo(401);
+        try (Connection connection = cluster.node(leader).connect("shareddb");
+                Statement statement = connection.createStatement()) {
+            assertThat(Engines.column(statement, "SELECT COUNT(*) FROM secrets WHERE sealed LIKE '%value%'"))
+                    .containsExactly("0");
+        }
+        send(follower, "DELETE", "/v1/tokens/" + token.path("id").asText(), "", ROOT);
+        for (TestNode node : cluster.nodes()) {
+            Poll.until(
+                    "node " + node.index() + " refuses it",
+                    Duration.ofSeconds(10),
+                    () -> send(node.index(), "GET", "/v1/secrets/KEY", "", bearer)
+                                    .statusCode()
+                            == 401);
+        }
+    }
+
+    @Test
+    @Order(1) // no entries of other tests are on their way
+    void auditLogShowsWhoChangedWhatAndThatItWasNotAltered() throws Exception {
+        json(follower, "PUT", "/v1/secrets/audited", "{\"value\":\"" + VALUE + "\"}", ROOT);
+        Poll.until("the log has it", Duration.ofSeconds(10), () -> send(leader, "GET", "/v1/audit", "", ROOT)
+                .body()
+                .contains("PUT /v1/secrets/audited"));
+        String export = send(leader, "GET", "/v1/audit/export", "", ROOT).body();
+        AuditChain.Result whole = AuditChain.verify(new StringReader(export));
+        assertThat(whole.problem()).isNull();
+        assertThat(export)
+                .contains("\"user\":\"root\",\"address\":\"127.0.0.1\"")
+                .doesNotContain(VALUE);
+        json(leader, "POST", "/v1/audit/verify", "", ROOT);
+
+        sql(
+                "CREATE TABLE shareddb.kept AS SELECT * FROM shareddb.audit",
+                "UPDATE shareddb.audit SET entry = REPLACE(entry, '127.0.0.1', '127.0.0.2') WHERE number = 1");
+        assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body())
+                .contains("audit-altered", "entry 1 was altered");
+        sql(
+                "REPLACE INTO shareddb.audit SELECT * FROM shareddb.kept",
+                "DELETE FROM shareddb.audit WHERE number = (SELECT MAX(number) FROM shareddb.kept)");
+        assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body()).contains("audit-altered", "missing");
+        sql("REPLACE INTO shareddb.audit SELECT * FROM shareddb.kept", "DROP TABLE shareddb.kept");
+        json(leader, "POST", "/v1/audit/verify", "", ROOT);
+    }
+
+    private static String audit(String newest) {
+        return Poll.value(() -> "the audit log has " + newest, LIMIT, () -> Optional.of(
+                        send(leader, "GET", "/v1/audit/export", "", ROOT).body())
+                .filter(log -> log.contains(newest)));
+    }
+
+    private static String count(String table) throws Exception {
+        return json(leader, "POST", "/v1/query", "{\"sql\":\"SELECT COUNT(*) FROM " + table + "\"}", ROOT)
+                .at("/rows/0/0")
+                .asText();
+    }
+
+    @Test
+    void changesOfAccountsCountAtOnce() throws Exception {
+        sql("CREATE USER dan@'%' IDENTIFIED BY 'first'", "GRANT SUPER ON *.* TO dan@'%'");
+        json(leader, "GET", "/v1/tokens", "", basic("dan", "first"));
+        sql("REVOKE SUPER ON *.* FROM dan@'%'");
+        assertThat(send(leader, "GET", "/v1/tokens", "", basic("dan", "first")).statusCode())
+                .isEqualTo(403);
+        sql("ALTER USER dan@'%' IDENTIFIED BY 'second'");
+        assertThat(send(leader, "GET", "/v1/cluster", "", basic("dan", "first")).statusCode())
+                .isEqualTo(401);
+    }
+
+    @Test
+    void dryRunChangesNothingAndIsNeverIgnored() throws Exception {
+        sql("CREATE DATABASE dry", "CREATE TABLE dry.t (id INT PRIMARY KEY)", "INSERT INTO dry.t VALUES (1)");
+        json(leader, "PUT", "/v1/secrets/dry", "{\"value\":\"kept\"}", ROOT);
+
+        json(leader, "PUT", "/v1/secrets/dry?dryRun=true", "{\"value\":\"other\"}", ROOT);
+        json(leader, "DELETE", "/v1/secrets/dry?dryRun=true", "", ROOT);
+        json(leader, "POST", "/v1/tokens?dryRun=true", "{\"name\":\"never made\"}", ROOT);
+        String rows = "/v1/databases/dry/tables/t/rows";
+        json(leader, "POST", rows + "?dryRun=true", "{\"values\":{\"id\":2}}", ROOT);
+        json(leader, "PATCH", rows + "/1?dryRun=true", "{\"values\":{\"id\":3}}", ROOT);
+        json(leader, "DELETE", rows + "/1?dryRun=true", "", ROOT);
+        for (String option : List.of("dryrun=true", "dry_run=true", "dryRun", "dryRun=1")) {
+            assertThat(send(leader, "DELETE", "/v1/secrets/dry?" + option, "", ROOT)
+                            .statusCode())
+                    .as(option)
+                    .isEqualTo(400);
+        }
+        assertThat(send(leader, "DELETE", "/v1/secrets/dry", "{\"dryRun\":true}", ROOT)
+                        .statusCode())
+                .isEqualTo(400);
+        assertThat(send(leader, "POST", "/v1/query?dryRun=true", "{\"sql\":\"TRUNCATE dry.t\",\"write\":true}", ROOT)
+                        .statusCode())
+                .isEqualTo(400);
+
+        assertThat(json(leader, "GET", rows, "", ROOT).path("rows")).hasToString("[[1]]");
+        assertThat(send(leader, "GET", "/v1/secrets/dry", "", ROOT).body()).contains("kept");
+        assertThat(send(leader, "GET", "/v1/tokens", "", ROOT).body()).doesNotContain("never made");
+    }
+
+    @Test
+    void requestWithTheSameKeyHappensOnceWhicheverNodeGetsIt() throws Exception {
+        sql("CREATE DATABASE once", "CREATE TABLE once.t (id INT AUTO_INCREMENT PRIMARY KEY, v INT)");
+        String rows = "/v1/databases/once/tables/t/rows";
+        String row = "{\"values\":{\"v\":1}}";
+        HttpResponse<String> first = send(leader, "POST", rows, row, ROOT, "Idempotency-Key", "k");
+        assertThat(first.statusCode()).as(first.body()).isEqualTo(201);
+        for (TestNode node : cluster.nodes()) {
+            assertThat(send(node.index(), "POST", rows, row, ROOT, "Idempotency-Key", "k")
+                            .body())
+                    .isEqualTo(first.body());
+        }
+        assertThat(send(follower, "POST", rows, row.replace('1', '2'), ROOT, "Idempotency-Key", "k")
+                        .statusCode())
+                .isEqualTo(422);
+        assertThat(count("once.t")).isEqualTo("1");
+        assertThat(JSON.readTree(first.body()).path("seq").asLong())
+                .isGreaterThanOrEqualTo(json(leader, "GET", "/v1/transactions?table=once.t&kind=insert", "", ROOT)
+                        .at("/items/0/seq")
+                        .asLong());
+    }
+
+    @Test
+    void nothingEscapesTheAuditLogAndNoValueEntersIt() throws Exception {
+        json(leader, "PUT", "/v1/secrets/watched", "{\"value\":\"x\"}", ROOT);
+        send(leader, "GET", "/secret/watched?dryRun=true", "", ROOT);
+        send(leader, "POST", "/v1/query", "{\"sql\":\"CREATE USER x IDENTIFID BY 'hunter2'\",\"write\":true}", ROOT);
+        json(leader, "POST", "/v1/query", "{\"sql\":\"DO 1" + " ".repeat(20_000) + "\",\"write\":true}", ROOT);
+        json(leader, "PATCH", "/v1/config", "{\"LOG_LEVEL\":\"INFO\"}", ROOT);
+
+        assertThat(audit("LOG_LEVEL=INFO"))
+                .contains("GET /secret/watched", "Query: DO", "ERROR 1064")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE) // the log stays broken
+    void nextEntryDoesNotVouchForAShortenedAuditLog() throws Exception {
+        json(leader, "PUT", "/v1/secrets/before", "{\"value\":\"x\"}", ROOT);
+        json(leader, "DELETE", "/v1/secrets/before", "", ROOT);
+        audit("DELETE /v1/secrets/before");
+        sql(
+                "BEGIN",
+                "UPDATE shareddb.audit_head SET number = 1, hash = (SELECT hash FROM shareddb.audit WHERE number = 1)",
+                "DELETE FROM shareddb.audit WHERE number > 1",
+                "COMMIT");
+        json(leader, "PUT", "/v1/secrets/after", "{\"value\":\"x\"}", ROOT);
+        audit("PUT /v1/secrets/after");
+
+        assertThat(send(leader, "POST", "/v1/audit/verify", "", ROOT).body()).contains("audit-altered");
+    }
+
+    @Test
+    void garbageNeverCausesAServerError() throws Exception {
+        sql("CREATE DATABASE garbage", "CREATE TABLE garbage.t (id INT PRIMARY KEY, v TEXT)");
+        cluster.awaitHealthy();
+        List<String> failures = new ArrayList<>();
+        for (GarbageRequests.Sample sample :
+                new GarbageRequests(json(leader, "GET", "/v1/openapi.json", "", "")).all()) {
+            try {
+                HttpResponse<String> answer = send(leader, sample.method(), sample.target(), sample.body(), ROOT);
+                assertThat(answer.statusCode())
+                        .as("%s: %s", sample, answer.body())
+                        .isLessThan(500);
+            } catch (AssertionError e) {
+                failures.add(String.valueOf(e.getMessage()));
+            }
+        }
+        assertThat(failures).isEmpty();
+    }
+
+    @Test
+    @Tag(Tags.COMPAT)
+    void clientThatIsGeneratedFromTheDocumentWorks() throws Exception {
+        assertThat(GeneratedClient.run(
+                        directory.resolve("generated"), cluster.node(follower).uiPort(), ROOT))
+                .contains("nodes=3", "answer=42", "secret=generated", "refusal=404");
+    }
+
+    @Test
+    void nameOfATableMakesNobodyAnAdministrator() throws Exception {
+        String table = "owned.`x,SUPER ON *.* TO y`";
+        sql(
+                "CREATE DATABASE owned",
+                "CREATE TABLE " + table + " (id INT PRIMARY KEY)",
+                "CREATE USER owner IDENTIFIED BY 'x'",
+                "GRANT SELECT ON " + table + " TO owner");
+
+        assertThat(send(leader, "GET", "/v1/tokens", "", basic("owner", "x")).statusCode())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void historyGivesOperatorsNeitherPasswordsNorTheClustersTables() throws Exception {
+        sql("CREATE USER typed IDENTIFIED BY 'InTheClear'");
+        String operator = "Bearer "
+                + json(leader, "POST", "/v1/tokens", "{\"name\":\"pager\",\"scope\":\"operate\"}", ROOT)
+                        .path("token")
+                        .asText();
+
+        assertThat(send(leader, "GET", "/v1/transactions?text=typed", "", operator)
+                        .body())
+                .contains("typed")
+                .doesNotContain("InTheClear");
+        assertThat(json(leader, "GET", "/v1/transactions?text=InTheClear", "", operator)
+                        .path("items"))
+                .isEmpty();
+        String creation = "/v1/transactions/"
+                + json(leader, "GET", "/v1/transactions?table=shareddb.tokens&kind=insert", "", operator)
+                        .at("/items/0/seq")
+                        .asText();
+        assertThat(json(leader, "GET", creation, "", operator).path("changes")).isEmpty();
+        assertThat(send(leader, "POST", creation + "/revert", "", operator).body())
+                .contains("not-revertible");
+    }
+
+    @Test
+    void strangersForgeNoLinesOfTheLogAndRefusalsDoNotFloodIt() throws Exception {
+        sql("CREATE USER noisy IDENTIFIED BY 'x'");
+        for (int i = 0; i < 5; i++) {
+            send(leader, "POST", "/v1/tokens", "{\"name\":\"line\\nbreak\"}", basic("noisy", "x"));
+        }
+        json(leader, "PUT", "/v1/secrets/marker", "{\"value\":\"x\"}", ROOT);
+
+        assertThat(audit("/v1/secrets/marker")).containsOnlyOnce("name=line?break");
+    }
+
+    @Test
+    void dumpReplacesNeitherTokensNorGlobalVariables() throws Exception {
+        json(leader, "POST", "/v1/tokens", "{\"name\":\"present\"}", ROOT);
+        sql(
+                "/*!40000 DROP DATABASE IF EXISTS `shareddb`*/",
+                "USE `shareddb`",
+                "DROP TABLE IF EXISTS `tokens`",
+                "CREATE TABLE `tokens` (id INT)",
+                "LOCK TABLES `tokens` WRITE",
+                "INSERT INTO `tokens` VALUES ('t-1','revoked','admin','00','root',1,NULL,NULL)",
+                "UNLOCK TABLES",
+                "USE `mysql`",
+                "DROP TABLE IF EXISTS `shareddb_variables`",
+                "SELECT * FROM shareddb_variables");
+
+        assertThat(send(leader, "GET", "/v1/tokens", "", ROOT).body())
+                .contains("present")
+                .doesNotContain("revoked");
+    }
+
+    @Test
+    void rootCannotReadTheClustersSecretThroughSql() throws Exception {
+        sql("CREATE DATABASE stolen", "CREATE TABLE stolen.t (line VARCHAR(100) PRIMARY KEY)");
+        assertThatThrownBy(() -> sql("LOAD DATA INFILE '" + ClusterSecretFile.findOrMake(cluster.directory())
+                        + "' INTO TABLE stolen.t"))
+                .hasMessageContaining("secure-file-priv");
+
+        Path allowed = Files.writeString(cluster.node(leader).layout().files().resolve("rows.txt"), "a row\n");
+        sql("LOAD DATA INFILE '" + allowed + "' INTO TABLE stolen.t");
+        assertThat(count("stolen.t")).isEqualTo("1");
+    }
+}

@@ -1,0 +1,83 @@
+package io.shareddb.server.endtoend;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.shareddb.junit.TestCluster;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+
+/** Talks to the management API of a node. Thread-safe. */
+record ApiClient(int port) {
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    /** The clients' first account. */
+    static final String AUTHORIZATION = "Basic "
+            + Base64.getEncoder()
+                    .encodeToString(("root:" + TestCluster.DEFAULT_PASSWORD).getBytes(StandardCharsets.UTF_8));
+
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .build();
+
+    /** A status and a body. */
+    record Answer(int status, String text) {
+        JsonNode json() {
+            try {
+                return JSON.readTree(text);
+            } catch (IOException e) {
+                throw new AssertionError(status + " " + text, e);
+            }
+        }
+    }
+
+    Answer get(String path) throws IOException, InterruptedException {
+        return send("GET", path, "", "application/json", AUTHORIZATION);
+    }
+
+    /** Sends a {@code GET} with another {@code Authorization} header than root's. */
+    Answer getAs(String authorization, String path) throws IOException, InterruptedException {
+        return send("GET", path, "", "application/json", authorization);
+    }
+
+    /** {@code body} may have single quotes for double ones, and a double quote for a single one. */
+    Answer send(String method, String path, String body) throws IOException, InterruptedException {
+        return send(method, path, swapQuotes(body), "application/json", AUTHORIZATION);
+    }
+
+    /** Executes {@code request}, written as {@link #send} takes it. */
+    Answer query(String request) throws IOException, InterruptedException {
+        return send("POST", "/v1/query", request);
+    }
+
+    Answer query(String request, String accept) throws IOException, InterruptedException {
+        return send("POST", "/v1/query", swapQuotes(request), accept, AUTHORIZATION);
+    }
+
+    private static String swapQuotes(String body) {
+        return body.replace('\'', '\0').replace('"', '\'').replace('\0', '"');
+    }
+
+    private Answer send(String method, String path, String body, String accept, String authorization)
+            throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .timeout(Duration.ofSeconds(30))
+                .header("Accept", accept)
+                .header("Authorization", authorization)
+                .header("Content-Type", "application/json")
+                .method(
+                        method,
+                        body.isEmpty()
+                                ? HttpRequest.BodyPublishers.noBody()
+                                : HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        HttpResponse<String> response = ApiContract.sendLocally(HTTP, request);
+        return new Answer(response.statusCode(), response.body());
+    }
+}

@@ -1,0 +1,483 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.SharedDbTest;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups, restores and branches on three nodes. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init") // by connect
+@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // restores replay the whole history
+class BackupIT {
+    /** How many random states are rebuilt. */
+    private static final int STATES = Depth.rounds("shareddb.restore.states", 4, 100);
+
+    @TempDir
+    static Path directory;
+
+    private static TestCluster cluster;
+
+    private BackupClient backups;
+    private Connection connection;
+
+    @BeforeAll
+    static void start(TestCluster shared) {
+        cluster = shared;
+    }
+
+    @BeforeEach
+    void connect() throws SQLException {
+        backups = new BackupClient(cluster.follower().uiPort());
+        connection = cluster.leader().connect("");
+    }
+
+    @AfterEach
+    void disconnect() throws SQLException {
+        connection.close();
+    }
+
+    @Test
+    void deletedRowsAreRestoredUnderLoadAndTheRestoreIsUndone() throws Exception {
+        createNumbers("shop");
+        try (RowWriters writers = RowWriters.start(cluster, "during_restore", 2)) {
+            JsonNode backup = backups.run("/v1/backups", "{'verify':true}");
+            assertThat(backup.path("node").asText())
+                    .isNotEqualTo(cluster.leader().name());
+            execute("UPDATE t SET n = -n WHERE id = 2");
+            String seq = seq();
+            List<String> whole = state("shop");
+            execute("UPDATE t SET n = 7 WHERE id = 2", "DELETE FROM t WHERE id % 2", "INSERT INTO t VALUES (9999, 0)");
+            List<String> broken = state("shop");
+
+            JsonNode table = backups.preview("/v1/rollback", BackupClient.rollback(seq, "shop.t"))
+                    .at("/tables/0");
+            assertThat(table.toString())
+                    .contains(
+                            "\"inserted\":500,\"updated\":1,\"deleted\":1",
+                            "{\"before\":[\"2\",\"7\"],\"after\":[\"2\",\"-2\"]}");
+            assertEverywhere("shop", broken);
+            JsonNode restored = backups.rollBack(seq, "shop.t");
+            assertEverywhere("shop", whole);
+            backups.rollBack(restored.path("undoSeq").asText(), "shop");
+            assertEverywhere("shop", broken);
+            writers.stop();
+            assertThat(writers.refusals()).isZero();
+            writers.assertHonest(connection);
+        }
+    }
+
+    @Test
+    @Tag(Tags.RANDOM)
+    void randomStatesOfAllKindsOfTablesAreRebuiltExactly() throws Exception {
+        long seed = Seed.of(1);
+        VariedTables tables = new VariedTables(new Random(seed), EngineUnderTest.isMySql());
+        execute("CREATE DATABASE varied", "USE varied", "CREATE USER varied");
+        execute(tables.definitions().toArray(String[]::new));
+        List<Map.Entry<String, List<String>>> states = new ArrayList<>();
+        for (int i = 0; i < STATES; i++) {
+            execute(tables.changeOfDefinitions(), "BEGIN");
+            execute(Stream.generate(tables::changeOfRows).limit(30).toArray(String[]::new));
+            execute("COMMIT");
+            states.add(Map.entry(seq(), state("varied")));
+            if (i == STATES / 3) {
+                backups.run("/v1/backups", "");
+            }
+        }
+        execute("USE mysql", "DROP DATABASE varied");
+        Collections.shuffle(states, tables.random());
+        for (Map.Entry<String, List<String>> state : states) {
+            backups.run("/v1/rollback", "{'toSeq':'" + state.getKey() + "'}");
+            assertEverywhere("varied", state.getValue());
+        }
+        assertThatThrownBy(() -> execute("INSERT INTO varied.children VALUES (-1, -1)"))
+                .hasMessageContaining("foreign");
+
+        JsonNode backup = backups.run("/v1/backups", "");
+        JsonNode preview = backups.preview(BackupClient.path(backup) + "/restore", "");
+        assertThat(preview.path("checks").toString())
+                .as("seed %d: %s", seed, preview)
+                .contains("Nothing differs");
+        assertLoadsWithTheClientProgram(backup, "varied");
+    }
+
+    @Test
+    @Tag(Tags.RANDOM)
+    void whereOnlyRowsChangedTheLogAloneRollsThemBack() throws Exception {
+        VariedTables tables = new VariedTables(new Random(Seed.of(2)), EngineUnderTest.isMySql());
+        execute("CREATE DATABASE inverted", "USE inverted");
+        execute(tables.definitions().toArray(String[]::new));
+        List<Map.Entry<String, List<String>>> states = new ArrayList<>();
+        for (int i = 0; i < 2 * STATES; i++) {
+            states.add(Map.entry(seq(), state("inverted")));
+            execute(Stream.generate(tables::changeOfRows)
+                    .filter(sql -> sql.matches(".* (types|`odd|parts) .*"))
+                    .limit(20)
+                    .toArray(String[]::new));
+        }
+        Collections.shuffle(states, tables.random());
+        for (Map.Entry<String, List<String>> state : states) {
+            assertRollsBack(state.getKey(), state.getValue(), true);
+        }
+
+        execute(
+                "CREATE TRIGGER shift BEFORE INSERT ON parents FOR EACH ROW SET NEW.code = NEW.code + 1",
+                "INSERT INTO parents VALUES (1, 1)",
+                "INSERT INTO children VALUES (1, 1)");
+        for (String change : List.of("UPDATE parents SET code = 9", "REPLACE INTO parents VALUES (1, 5)")) {
+            String seq = seq();
+            List<String> before = state("inverted");
+            execute(change);
+            assertEverywhere("inverted", state("inverted"));
+            assertRollsBack(seq, before, change.startsWith("UPDATE")); // REPLACE cascades
+        }
+    }
+
+    @Test
+    @Tag(Tags.SOAK)
+    void aHugeDefinitionFailsTheBackupAndEndsNoOperator() throws Exception {
+        execute("CREATE DATABASE huge", "CREATE PROCEDURE huge.p() DO '" + "x".repeat(50_000_000) + "'");
+        try {
+            assertThat(backups.failure(backups.api().send("POST", "/v1/backups", "")))
+                    .contains("heap", "`huge`.`p`");
+        } finally {
+            execute("DROP DATABASE huge");
+        }
+    }
+
+    private void assertRollsBack(String seq, List<String> expected, boolean byLog) throws Exception {
+        String preview = backups.preview("/v1/rollback", BackupClient.rollback(seq, "inverted"))
+                .toString();
+        assertThat(preview.contains("the log is enough")).as(preview).isEqualTo(byLog);
+        backups.rollBack(seq, "inverted");
+        assertEverywhere("inverted", expected);
+        assertThat(Files.readString(cluster.leader().layout().operatorLog())).doesNotContain("warns of values");
+    }
+
+    private void assertLoadsWithTheClientProgram(JsonNode backup, String database) throws Exception {
+        List<String> expected = state(database);
+        byte[] file = backups.download(BackupClient.path(backup) + "/file", 0);
+        assertThat(backups.download(BackupClient.path(backup) + "/file", 100))
+                .isEqualTo(Arrays.copyOfRange(file, 100, file.length));
+        Path sql = Files.write(
+                directory.resolve("dump.sql"), new GZIPInputStream(new ByteArrayInputStream(file)).readAllBytes());
+        execute("DROP DATABASE " + database);
+        ClientProgram.Outcome loaded =
+                ClientProgram.run(cluster, cluster.leader().index(), sql);
+        assertThat(loaded.exitCode()).as(loaded.output()).isZero();
+        assertEverywhere(database, expected);
+    }
+
+    @Test
+    void oddTablesSpoilNoBackupAndObstaclesAreFoundBeforehand() throws Exception {
+        createNumbers("odd");
+        execute(
+                "CREATE TABLE plain (id INT, b VARBINARY(4) DEFAULT 0xff00275c) ENGINE=MyISAM",
+                "INSERT INTO plain (id) VALUES (1)",
+                "CREATE TABLE merged (id INT, b VARBINARY(4)) ENGINE=MERGE UNION=(plain) INSERT_METHOD=LAST",
+                "CREATE TABLE child (id INT PRIMARY KEY, CONSTRAINT link FOREIGN KEY (id) REFERENCES t (id))",
+                "CREATE TRIGGER stale BEFORE UPDATE ON t FOR EACH ROW SET NEW.n = 1",
+                "ALTER TABLE t DROP n");
+        JsonNode backup = backups.run("/v1/backups", "");
+        execute("DELETE FROM t");
+        assertThat(backups.preview(
+                                "/v1/rollback",
+                                BackupClient.rollback(backup.path("seq").asText(), "odd"))
+                        .toString())
+                .contains("\"allowed\":false", "no column `n`");
+
+        execute("RENAME TABLE child TO former", "DROP TABLE merged, plain");
+        String restore = BackupClient.path(backup) + "/restore";
+        assertThat(backups.preview(restore, "{'only':['odd.child']}").toString())
+                .contains("\"allowed\":false", "foreign key `link`");
+        execute("CREATE VIEW held AS SELECT 1");
+        try (Connection reader = cluster.leader().connect("odd");
+                Statement idle = reader.createStatement()) {
+            idle.execute("BEGIN");
+            idle.execute("SELECT * FROM held"); // and never ends its transaction
+            backups.run(restore, "{'only':['odd']}");
+        }
+        execute("INSERT INTO plain (id) VALUES (2)");
+        assertThat(value("SELECT GROUP_CONCAT(HEX(b)) FROM merged")).isEqualTo("FF00275C,FF00275C");
+        execute("DROP DATABASE odd");
+    }
+
+    @Test
+    void aTriggerThatAppearsWhileARestoreWaitsStopsIt() throws Exception {
+        createNumbers("raced");
+        String seq = seq();
+        execute("TRUNCATE t", "LOCK TABLES t WRITE");
+        ApiClient.Answer started = backups.api().send("POST", "/v1/rollback", BackupClient.rollback(seq, "raced"));
+        awaitStatement("LOCK TABLES");
+        execute("CREATE TRIGGER late BEFORE INSERT ON t FOR EACH ROW SET @n = 1", "UNLOCK TABLES");
+        assertThat(backups.failure(started)).contains("a definition changed", "Nothing was changed");
+    }
+
+    @Test
+    void thePastIsQueriedAndBranchedWithoutTouchingTheCluster() throws Exception {
+        createNumbers("past");
+        String seq = seq();
+        execute("DELETE FROM t");
+        cluster.awaitHealthy();
+        String at = "{'atSeq':'" + seq + "','sql':";
+        assertThat(backups.api().query(at + "'DELETE FROM past.t'}").text())
+                .containsAnyOf("command denied", "READ ONLY");
+        assertThat(backups.api().query(at + "'SELECT COUNT(*) FROM past.t'}").text())
+                .contains("[[1000]]");
+
+        assertThat(backups.api()
+                        .query("{'atSeq':'" + Instant.now() + "','sql':'SELECT COUNT(*) FROM past.t'}")
+                        .text())
+                .contains("[[0]]");
+
+        backups.run("/v1/branches", "{'at':'" + seq + "'}");
+        JsonNode branch = backups.api().get("/v1/branches").json().at("/items/0");
+        String url = "jdbc:mysql://127.0.0.1:" + branch.path("port") + "/past?allowPublicKeyRetrieval=true";
+        try (Connection other = DriverManager.getConnection(
+                        url, "branch", branch.path("password").asText());
+                Statement statement = other.createStatement()) {
+            assertThat(statement.executeUpdate("UPDATE t SET n = 0")).isEqualTo(1000);
+            backups.api().send("DELETE", "/v1/branches/" + branch.path("id").asText(), "");
+            assertThat(other.isValid(5)).isFalse();
+        }
+        backups.run("/v1/branches", "{'seconds':1}");
+        Poll.until(
+                "the branch expires",
+                BackupClient.LIMIT,
+                () -> backups.api().get("/v1/branches").json().path("items").isEmpty());
+    }
+
+    @Test
+    void anUploadedDumpReplacesItsOwnTablesAndNothingElse() throws Exception {
+        createNumbers("uploaded");
+        String form = "--x\r\nContent-Disposition: form-data; name=\"sqlFile\"; filename=\"old.sql\"\r\n\r\n" + """
+            CREATE USER intruder;
+            /*!40000 SET GLOBAL max_connections = 1 */;
+            CREATE TABLE fresh (id INT PRIMARY KEY);
+            INSERT INTO fresh VALUES (1);
+            CREATE VIEW seen AS SELECT * FROM fresh; CREATE DEFINER=root@localhost VIEW local AS SELECT 1;
+            USE `mysql`;
+            DROP TABLE db;
+            """
+                + " ".repeat(3 << 20) + "\r\n--x--\r\n";
+        JsonNode dump = backups.done(backups.post(
+                "/upload-sql?database=uploaded",
+                "multipart/form-data; boundary=x",
+                form.getBytes(StandardCharsets.UTF_8)));
+        assertThat(dump.at("/verification/reason").asText()).contains("[1, 2, 6, 7]");
+        String file = dump.path("file").asText();
+        assertThat(backups.api().get("/listbackups").text()).contains(file);
+
+        backups.run("/executebackup", "{'filename':'" + file + "'}");
+        assertThat(value("SELECT COUNT(*) FROM seen, local, t")).isEqualTo("1000");
+        assertThat(value("SELECT COUNT(*) FROM mysql.user WHERE user = 'intruder'"))
+                .isEqualTo("0");
+        backups.api().send("POST", "/deletebackup", "{'filename':'old.sql'}");
+        assertThat(backups.api().get("/getbackupfile/" + file).status()).isEqualTo(404);
+    }
+
+    @Test
+    void badDumpsAreRefusedWithTheirLineAndLeaveNothing() throws Exception {
+        int before = backups.list().size();
+        for (Map.Entry<String, String> bad : Map.of(
+                        "DO 1;\nCREATE TABEL t;", "line 2: error 1064",
+                        "DELETE FROM mysql.db;", "line 1: error 1142",
+                        "SELECT 1 INTO OUTFILE 'x';", "denied")
+                .entrySet()) {
+            assertThat(backups.failure(backups.upload(bad.getKey().getBytes(StandardCharsets.UTF_8))))
+                    .contains(bad.getValue());
+        }
+        String routines = IntStream.range(0, 8)
+                .mapToObj(i -> "CREATE PROCEDURE p" + i + "() DO '" + "x".repeat(1_900_000) + "';")
+                .collect(Collectors.joining());
+        assertThat(backups.failure(backups.upload(routines.getBytes(StandardCharsets.UTF_8))))
+                .contains("heap");
+        assertThat(backups.list()).hasSize(before);
+    }
+
+    @Test
+    void aDamagedBackupIsPassedOverAndFailsItsVerification() throws Exception {
+        createNumbers("damaged");
+        JsonNode backup = backups.run("/v1/backups", "{'node':'node1'}");
+        Path file = cluster.node(0).layout().dumps().resolve(backup.path("file").asText());
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 300));
+        execute("DROP TABLE t");
+        backups.rollBack(backup.path("seq").asText(), "damaged");
+
+        assertThat(backups.failure(backups.api().send("POST", BackupClient.path(backup) + "/verify", "")))
+                .contains("truncated");
+        assertThat(value("SELECT COUNT(*) FROM t")).isEqualTo("1000");
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 1)
+    void aRestoreWhoseLeaderDiesBeforeItsCommitIsUndoneAndAfterItIsCompleted() throws Exception {
+        createNumbers("crash");
+        execute(
+                "CREATE VIEW v AS SELECT 1 AS n",
+                "CREATE TABLE gone (id INT)",
+                "CREATE TRIGGER mark BEFORE INSERT ON t FOR EACH ROW SET NEW.n = 0");
+        String seq = seq();
+        List<String> earlier = state("crash");
+        execute("DELETE FROM t LIMIT 10", "DROP TABLE gone", "ALTER VIEW v AS SELECT 2 AS n");
+        List<String> later = state("crash");
+
+        killLeaderWhileRestoreWaitsFor("crash.t", "LOCK TABLES", seq);
+        assertEverywhere("crash", later);
+        killLeaderWhileRestoreWaitsFor("crash.v", "DROP VIEW", seq);
+        assertEverywhere("crash", earlier);
+    }
+
+    private void killLeaderWhileRestoreWaitsFor(String object, String statement, String seq) throws Exception {
+        TestNode leader = cluster.leader();
+        execute("BEGIN", "SELECT * FROM " + object + " FOR UPDATE");
+        ApiClient.Answer started = backups.api().send("POST", "/v1/rollback", BackupClient.rollback(seq, "crash"));
+        assertThat(started.status()).as(started.text()).isEqualTo(202);
+        awaitStatement(statement);
+        try (Connection other = cluster.follower().connect("crash");
+                Statement write = other.createStatement()) {
+            assertThatThrownBy(() -> write.execute("INSERT INTO t VALUES (0, 1)"))
+                    .hasMessageContaining("A restore is");
+        }
+        Poll.until("the health tells of it", BackupClient.LIMIT, () -> backups.api()
+                .get("/v1/cluster")
+                .json()
+                .at("/health/sentence")
+                .asText()
+                .contains("a restore refuses writes"));
+        Processes.kill(leader.operatorPid());
+        cluster.awaitHealthy();
+        connection.abort(Runnable::run);
+        connect();
+        Poll.until("clients write again", BackupClient.LIMIT, () -> {
+            execute("DELETE FROM crash.t WHERE id = 0");
+            return true;
+        });
+        assertThat(value("SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name LIKE 'shareddb_%'"))
+                .isEqualTo("0");
+        assertThat(leader.layout().scratch()).isEmptyDirectory();
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
+    @Tag(Tags.SOAK)
+    void theCommandLineCarriesARowThatIsLargerThanAPacket() throws Exception {
+        execute(
+                "CREATE DATABASE large",
+                "CREATE TABLE large.t (id INT PRIMARY KEY, content LONGBLOB)",
+                "INSERT INTO large.t VALUES (1, REPEAT(0x2778, 10000000))");
+        String hash = value("SELECT SHA2(content, 256) FROM large.t");
+        String file = directory.resolve("large.sql.gz").toString();
+        shareddb("backup", "create", "--name", "large", "--wait");
+        shareddb("backup", "download", "large", "--to", file);
+        shareddb("backup", "upload", file);
+        execute("UPDATE large.t SET content = ''");
+
+        assertThat(shareddb("restore", "--at", "large.sql.gz", "--only", "large", "--preview"))
+                .contains("large.t", "patch");
+        assertThat(shareddb("restore", "--at", "large.sql.gz", "--only", "large", "--yes", "--wait"))
+                .contains("To undo");
+        assertThat(value("SELECT SHA2(content, 256) FROM large.t")).isEqualTo(hash);
+    }
+
+    private static void awaitStatement(String beginning) throws Exception {
+        try (Connection direct = cluster.leader().connectEngine();
+                Statement question = direct.createStatement()) {
+            String waiting = "SELECT id FROM information_schema.processlist WHERE info LIKE '" + beginning + "%'";
+            Poll.until("the restore waits", BackupClient.LIMIT, () -> !Engines.column(question, waiting)
+                    .isEmpty());
+        }
+    }
+
+    private static String shareddb(String... arguments) throws Exception {
+        Launcher.Outcome outcome = Launcher.run(cluster.node(0), arguments);
+        assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+        return outcome.output();
+    }
+
+    private void createNumbers(String database) throws SQLException {
+        execute(
+                "CREATE DATABASE " + database,
+                "USE " + database,
+                "CREATE TABLE t (id INT PRIMARY KEY, n INT)",
+                IntStream.rangeClosed(1, 1000)
+                        .mapToObj(i -> "(" + i + "," + i + ")")
+                        .collect(Collectors.joining(",", "INSERT INTO t VALUES ", "")));
+    }
+
+    private static void assertEverywhere(String database, List<String> expected) throws Exception {
+        long seq = cluster.leader().status().path("committedSeq").asLong();
+        for (TestNode node : cluster.nodes()) {
+            Poll.until(
+                    "the engine catches up",
+                    BackupClient.LIMIT,
+                    () -> node.status().path("appliedSeq").asLong() >= seq);
+            try (Connection direct = node.connectEngine()) {
+                assertThat(DatabaseState.of(direct, database))
+                        .as("node %d", node.index())
+                        .containsExactlyElementsOf(expected);
+            }
+        }
+    }
+
+    private List<String> state(String database) throws SQLException {
+        return DatabaseState.of(connection, database);
+    }
+
+    private String seq() throws SQLException {
+        return value("SELECT @@shareddb_seq");
+    }
+
+    private String value(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            return Engines.column(statement, sql).get(0);
+        }
+    }
+
+    private void execute(String... statements) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+}

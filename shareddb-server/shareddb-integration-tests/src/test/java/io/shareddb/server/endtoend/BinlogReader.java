@@ -1,0 +1,77 @@
+package io.shareddb.server.endtoend;
+
+import com.github.shyiko.mysql.binlog.BinaryLogClient;
+import com.github.shyiko.mysql.binlog.event.Event;
+import com.github.shyiko.mysql.binlog.event.QueryEventData;
+import com.github.shyiko.mysql.binlog.event.TableMapEventData;
+import com.github.shyiko.mysql.binlog.event.WriteRowsEventData;
+import com.github.shyiko.mysql.binlog.network.SSLMode;
+import io.shareddb.junit.TestCluster;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Debezium's binlog client, reading from one node to the end of the history. One thread. */
+final class BinlogReader {
+    private final BinaryLogClient client;
+
+    BinlogReader(int port, String user) {
+        client = new BinaryLogClient("127.0.0.1", port, user, TestCluster.DEFAULT_PASSWORD);
+        client.setBlocking(false);
+        client.setKeepAlive(false);
+        client.setConnectTimeout(60_000);
+        client.setSSLMode(SSLMode.PREFERRED);
+    }
+
+    BinlogReader after(String gtids) {
+        client.setGtidSet(gtids);
+        return this;
+    }
+
+    BinlogReader at(String file, long position) {
+        client.setBinlogFilename(file);
+        client.setBinlogPosition(position);
+        return this;
+    }
+
+    BinaryLogClient client() {
+        return client;
+    }
+
+    /** Statements, names of tables, and {@code row ID} for inserts. */
+    List<String> read() throws Exception {
+        List<String> seen = new ArrayList<>();
+        List<Exception> failures = new ArrayList<>();
+        client.registerEventListener(event -> describe(event, seen));
+        client.registerLifecycleListener(new BinaryLogClient.AbstractLifecycleListener() {
+            @Override
+            public void onCommunicationFailure(BinaryLogClient failed, Exception e) {
+                failures.add(e);
+            }
+
+            @Override
+            public void onEventDeserializationFailure(BinaryLogClient failed, Exception e) {
+                failures.add(e);
+            }
+        });
+        client.connect();
+        if (!failures.isEmpty()) {
+            throw failures.get(0);
+        }
+        return seen;
+    }
+
+    List<String> rows() throws Exception {
+        return read().stream().filter(line -> line.startsWith("row ")).toList();
+    }
+
+    private static void describe(Event event, List<String> seen) {
+        Object data = event.getData();
+        if (data instanceof QueryEventData query) {
+            seen.add(query.getSql());
+        } else if (data instanceof TableMapEventData table) {
+            seen.add(table.getDatabase() + "." + table.getTable());
+        } else if (data instanceof WriteRowsEventData rows) {
+            rows.getRows().forEach(row -> seen.add("row " + row[0]));
+        }
+    }
+}

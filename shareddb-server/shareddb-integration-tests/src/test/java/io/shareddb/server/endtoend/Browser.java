@@ -1,0 +1,226 @@
+package io.shareddb.server.endtoend;
+
+import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.BrowserType;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ReducedMotion;
+import com.microsoft.playwright.options.WaitForSelectorState;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** The machine's Chromium with one page open. Notes what a user would not see: errors and requests to other hosts. One thread. */
+final class Browser implements AutoCloseable {
+    /** Everything that the menu and the tabs lead to, for a cluster with a table {@code shop.customers}. */
+    static final List<String> VIEWS = List.of(
+            "overview",
+            "nodes",
+            "nodes/node1",
+            "events",
+            "events?view=audit",
+            "time-machine",
+            "data/shop/customers",
+            "data/shop/customers?view=structure",
+            "query",
+            "sessions",
+            "statements",
+            "statements?view=slow",
+            "backups",
+            "settings",
+            "settings?view=access",
+            "settings?view=secrets",
+            "settings?view=preferences");
+
+    static final int WIDE = 1280;
+    static final int PHONE = 360;
+
+    private static final int HEIGHT = 800;
+    private static final double LIMIT_MILLIS = 60_000;
+    private static final List<String> PROGRAMS = List.of("chromium", "chromium-browser", "google-chrome");
+
+    private final Playwright playwright;
+    private final com.microsoft.playwright.Browser chromium;
+    private final Page page;
+    private final List<String> complaints = new ArrayList<>();
+
+    private Browser(Playwright playwright, com.microsoft.playwright.Browser chromium) {
+        this.playwright = playwright;
+        this.chromium = chromium;
+        BrowserContext context = chromium.newContext(new com.microsoft.playwright.Browser.NewContextOptions()
+                .setViewportSize(WIDE, HEIGHT)
+                .setReducedMotion(ReducedMotion.REDUCE));
+        context.setDefaultTimeout(LIMIT_MILLIS);
+        context.onRequest(request -> note(request.url()));
+        context.onWebError(error -> complaints.add("error: " + error.error()));
+        context.onConsoleMessage(message -> {
+            if (message.type().equals("error") || message.type().equals("warning")) {
+                complaints.add(message.type() + ": " + message.text() + " " + message.location());
+            }
+        });
+        context.onDialog(
+                dialog -> { // nothing of ours opens one
+                    complaints.add("dialog: " + dialog.message());
+                    dialog.dismiss();
+                });
+        this.page = context.newPage();
+    }
+
+    private void note(String url) {
+        String host = URI.create(url.replaceAll("[?#].*", "")).getHost();
+        if (host != null && !host.equals("127.0.0.1")) {
+            complaints.add("request to another host: " + url);
+        }
+    }
+
+    /** Returns the address of the node's web UI, to which the caller appends the name of a view. */
+    static String pages(TestNode node) {
+        return node.url() + "/#/";
+    }
+
+    private static Path program() {
+        return Stream.concat(
+                        Stream.of(System.getProperty("shareddb.chromium", "")).filter(path -> !path.isEmpty()),
+                        Arrays.stream(String.valueOf(System.getenv("PATH")).split(":"))
+                                .flatMap(folder -> PROGRAMS.stream().map(program -> folder + "/" + program)))
+                .map(Path::of)
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(
+                        "cannot find Chromium (expected: on the PATH, or named by -Dshareddb.chromium)"));
+    }
+
+    /** Starts the program that {@code -Dshareddb.chromium} names, or the one on the PATH. */
+    static Browser start() {
+        Path program = program();
+        Playwright playwright = Playwright.create(
+                new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
+        return new Browser(
+                playwright,
+                playwright
+                        .chromium()
+                        .launch(new BrowserType.LaunchOptions()
+                                .setExecutablePath(program)
+                                .setArgs(List.of("--no-sandbox")))); // root has none, as in containers
+    }
+
+    Page page() {
+        return page;
+    }
+
+    /** Opens an address and waits until everything on it is there. */
+    void open(String url) {
+        page.navigate(url);
+        awaitFrames(); // within one document, the view before is still there when navigate returns
+        awaitLoaded();
+    }
+
+    /** With the cluster's own account. */
+    void logIn(String pages) {
+        logIn(pages, TestCluster.DEFAULT_PASSWORD);
+    }
+
+    void logIn(String pages, String password) {
+        open(pages + "login");
+        page.getByLabel("User").fill("root");
+        page.getByLabel("Password").fill(password);
+        page.getByText("Log in", new Page.GetByTextOptions().setExact(true)).click();
+        page.locator("[data-box=leader] .badge").waitFor();
+    }
+
+    void awaitLoaded() {
+        page.locator("h1").first().waitFor();
+        page.locator(".skeleton, .reloading")
+                .first()
+                .waitFor(new Locator.WaitForOptions().setState(WaitForSelectorState.DETACHED));
+        awaitFrames();
+    }
+
+    /** Waits until the page has drawn what its events and observers have changed. */
+    void awaitFrames() {
+        page.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+    }
+
+    /** As the reader's system would choose it. */
+    void theme(ColorScheme scheme) {
+        page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
+        page.locator("html[data-theme=" + scheme.name().toLowerCase(Locale.ROOT) + "]")
+                .waitFor();
+        awaitFrames();
+    }
+
+    Locator button(String name) {
+        return page.getByRole(
+                AriaRole.BUTTON, new Page.GetByRoleOptions().setName(name).setExact(true));
+    }
+
+    Locator field(String label) {
+        return page.getByLabel(label, new Page.GetByLabelOptions().setExact(true));
+    }
+
+    /** Runs a statement in the editor, which is open. */
+    void run(String sql) {
+        field("SQL").fill(sql);
+        field("SQL").press("Control+Enter");
+    }
+
+    void resize(int width) {
+        page.setViewportSize(width, HEIGHT);
+        awaitFrames();
+    }
+
+    /** What was noted since the last call. */
+    List<String> complaints() {
+        List<String> noted = List.copyOf(complaints);
+        complaints.clear();
+        return noted;
+    }
+
+    /** Rules of accessibility that the page breaks, and where. */
+    List<String> barriers() throws IOException {
+        if (!Boolean.TRUE.equals(page.evaluate("'axe' in window"))) {
+            page.evaluate(resource("/axe.min.js"));
+        }
+        return lines(resource("barriers.js"));
+    }
+
+    /** Text that is not to be seen as a whole, but for cells and statements that end in an ellipsis and can be opened. */
+    List<String> cutText() throws IOException {
+        return lines(resource("cut-text.js"));
+    }
+
+    private List<String> lines(String script) {
+        List<?> lines = Objects.requireNonNull((List<?>) page.evaluate(script));
+        return lines.stream().map(String::valueOf).toList();
+    }
+
+    private static String resource(String name) throws IOException {
+        try (InputStream in = Browser.class.getResourceAsStream(name)) {
+            if (in == null) {
+                throw new IllegalStateException(name + " is not on the class path");
+            }
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Override
+    public void close() {
+        chromium.close();
+        playwright.close();
+    }
+}

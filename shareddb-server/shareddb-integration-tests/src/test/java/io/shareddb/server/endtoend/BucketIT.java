@@ -1,0 +1,118 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.server.config.Setting;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Scheduled, encrypted backups in a real S3 server, which checks signatures, and a new cluster that restores one. */
+@Tag(Tags.MARIADB)
+class BucketIT {
+    private static final String CONTENT = "SELECT SHA2(content, 256) FROM shop.t ORDER BY id";
+
+    @TempDir
+    Path directory;
+
+    private final int port = FreePorts.block(1);
+
+    @Test
+    void aNewClusterRestoresWhatALostOneHasLeftInTheBucket() throws Exception {
+        assertThat(Processes.succeed("rclone", "serve", "s3", "--auth-key=a,b", "--help"))
+                .as("rclone 1.65 or newer is on the PATH")
+                .isTrue();
+        Path bucket = Files.createDirectories(directory.resolve("s3/bucket"));
+        Process server = new ProcessBuilder(
+                        "rclone",
+                        "serve",
+                        "s3",
+                        "--auth-key=test-id,test-secret",
+                        "--addr=127.0.0.1:" + port,
+                        directory.resolve("s3").toString())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("s3.log").toFile())
+                .start();
+        try {
+            List<String> rows = fillAndBackUp();
+            try (TestCluster cluster = start()) {
+                BackupClient backups = new BackupClient(cluster.leader().uiPort());
+                JsonNode backup = backups.list().get(0);
+                assertThat(backup.path("file").asText()).endsWith(".sql.gz.gpg");
+                assertThat(backup.at("/verification/state").asText()).isEqualTo("ok");
+                backups.run(BackupClient.path(backup) + "/restore", "");
+                try (Connection connection = cluster.leader().connect("");
+                        Statement statement = connection.createStatement()) {
+                    assertThat(Engines.column(statement, CONTENT)).isEqualTo(rows);
+                }
+                assertThat(bucket.resolve("prefix/" + backup.path("file").asText()))
+                        .exists();
+                backups.api().send("DELETE", BackupClient.path(backup), "");
+                assertThat(bucket.resolve("prefix/" + backup.path("file").asText()))
+                        .doesNotExist();
+            }
+        } finally {
+            server.destroyForcibly().waitFor();
+        }
+    }
+
+    private List<String> fillAndBackUp() throws Exception {
+        try (TestCluster cluster = start()) {
+            BackupClient backups = new BackupClient(cluster.leader().uiPort());
+            Poll.until("the bucket answers", BackupClient.LIMIT, () -> backups.api()
+                    .get("/v1/backups")
+                    .json()
+                    .path("warnings")
+                    .isEmpty());
+            String later = LocalTime.now(ZoneOffset.UTC)
+                    .plusHours(12)
+                    .truncatedTo(ChronoUnit.MINUTES)
+                    .toString();
+            backups.api().send("PUT", "/v1/backups/schedule", "{'at':'" + later + "','verify':false}");
+            Poll.until("the first backup is made at once", BackupClient.LIMIT, () -> backups.list()
+                    .toString()
+                    .contains("s3://bucket/prefix/"));
+            try (Connection connection = cluster.leader().connect("");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("CREATE DATABASE shop");
+                statement.execute("CREATE TABLE shop.t (id INT PRIMARY KEY, content BLOB)");
+                statement.execute(
+                        "INSERT INTO shop.t SELECT seq, RANDOM_BYTES(1000) FROM shop.seq_1_to_6000"); // 2 parts
+                backups.run("/v1/backups", "{'scheduled':true,'verify':true}");
+                backups.api().send("PUT", "/v1/backups/schedule", "{'keep':1}");
+                Poll.until(
+                        "the older backup is deleted",
+                        BackupClient.LIMIT,
+                        () -> backups.list().size() == 1);
+                return Engines.column(statement, CONTENT);
+            }
+        }
+    }
+
+    private TestCluster start() throws IOException {
+        return TestCluster.builder()
+                .nodes(1)
+                .set(Setting.BACKUP_KEY, "a long passphrase")
+                .set(Setting.BACKUP_TARGET, "s3://bucket/prefix")
+                .set(Setting.BACKUP_S3_ENDPOINT, "http://127.0.0.1:" + port)
+                .set(Setting.BACKUP_S3_ACCESS_KEY, "test-id")
+                .set(Setting.BACKUP_S3_SECRET_KEY, "test-secret")
+                .start();
+    }
+}

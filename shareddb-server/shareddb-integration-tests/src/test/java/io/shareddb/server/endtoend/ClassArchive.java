@@ -1,0 +1,27 @@
+package io.shareddb.server.endtoend;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestPlan;
+
+/** Lets the start script record its class archive before the integration tests, which halves each operator's start. */
+public final class ClassArchive implements TestExecutionListener {
+    @Override
+    public void testPlanExecutionStarted(TestPlan plan) {
+        if (System.getProperty("shareddb.launcher") == null) {
+            return; // unit tests run before the launcher is packaged
+        }
+        try {
+            Launcher.start(Path.of("target", "prepare.out"), Map.of(), List.of("prepare"))
+                    .waitFor();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

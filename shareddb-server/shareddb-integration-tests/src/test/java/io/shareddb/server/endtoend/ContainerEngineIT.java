@@ -1,0 +1,120 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.model.ContainerNetwork;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.server.config.Setting;
+import io.shareddb.testing.Tags;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.testcontainers.DockerClientFactory;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.wait.strategy.Wait;
+
+/** Nodes beside engines in stock containers, as container platforms run them. Needs a Docker daemon; Linux. */
+@Tag(Tags.COMPAT)
+class ContainerEngineIT {
+    private static final int PORT = 3306;
+    private static final Duration LONG = Duration.ofMinutes(3);
+
+    /** What {@code shareddb.test.images} names, separated by commas. */
+    static Stream<String> images() {
+        return Stream.of(System.getProperty("shareddb.test.images", "mysql:9.6,mariadb:11.4")
+                .split(",", -1));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("images")
+    void stockContainersAreOneDatabase(String image) throws Exception {
+        assertThat(DockerClientFactory.instance().isDockerAvailable())
+                .as("a Docker daemon answers")
+                .isTrue();
+        List<GenericContainer<?>> containers = new ArrayList<>();
+        try (TestCluster cluster = TestCluster.builder().build()) {
+            for (TestNode node : cluster.nodes()) {
+                containers.add(container(image));
+                place(node, containers.get(node.index()));
+            }
+            cluster.startNodes();
+            cluster.awaitHealthy();
+            cluster.node(1)
+                    .execute("CREATE DATABASE d", "CREATE TABLE d.t (v INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)");
+            DockerClient docker = DockerClientFactory.instance().client();
+            for (GenericContainer<?> container : containers) {
+                docker.killContainerCmd(container.getContainerId()).exec();
+                docker.startContainerCmd(container.getContainerId()).exec();
+                Poll.until("a row is written after " + container.getContainerId() + " was killed", LONG, () -> {
+                    cluster.node(2).execute("INSERT INTO d.t SELECT MAX(v) + 1 FROM d.t");
+                    return true;
+                });
+            }
+            Poll.until("all engines hold the same", LONG, () -> {
+                Map<String, String> content = content(containers.get(0));
+                return content.containsKey("table `d`.`t`")
+                        && content.equals(content(containers.get(1)))
+                        && content.equals(content(containers.get(2)));
+            });
+        } finally {
+
+            containers.forEach(GenericContainer::stop);
+        }
+    }
+
+    /**
+     * The last one is reached as from another machine: through a published port, so that it must be told how to reach
+     * its node.
+     */
+    private static void place(TestNode node, GenericContainer<?> container) {
+        if (node.index() < 2) {
+            node.set(Setting.DB_COMPONENT_NAME, network(container).getIpAddress());
+            return;
+        }
+        node.set(Setting.DB_COMPONENT_NAME, container.getHost())
+                .set(Setting.DB_ENGINE_PORT, String.valueOf(container.getMappedPort(PORT)))
+                .set(Setting.RELAY_HOST, network(container).getGateway());
+    }
+
+    private static ContainerNetwork network(GenericContainer<?> container) {
+        return container.getContainerInfo().getNetworkSettings().getNetworks().values().stream()
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static GenericContainer<?> container(String image) {
+        boolean mariaDb = image.contains("mariadb");
+        GenericContainer<?> container = new GenericContainer<>(image)
+                .withEnv(mariaDb ? "MARIADB_ROOT_PASSWORD" : "MYSQL_ROOT_PASSWORD", TestCluster.DEFAULT_PASSWORD)
+                .withExposedPorts(PORT)
+                .waitingFor(Wait.forLogMessage("(?s).*Version: .*port: " + PORT + " .*", 1))
+                .withStartupTimeout(LONG);
+        container.withCommand(
+                (mariaDb ? ExternalServer.DOCUMENTED : ExternalServer.DOCUMENTED_MYSQL).toArray(String[]::new));
+        container.start();
+        return container;
+    }
+
+    private static Map<String, String> content(GenericContainer<?> container) throws SQLException {
+        try (Connection connection = connect(network(container).getIpAddress(), PORT)) {
+            return Engines.content(connection);
+        }
+    }
+
+    private static Connection connect(String host, int port) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:mysql://" + host + ":" + port + ExternalServer.OPTIONS, "root", TestCluster.DEFAULT_PASSWORD);
+    }
+}

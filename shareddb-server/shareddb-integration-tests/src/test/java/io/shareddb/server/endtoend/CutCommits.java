@@ -1,0 +1,187 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.mysql.cj.NativeSession;
+import com.mysql.cj.jdbc.JdbcConnection;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import java.io.IOException;
+import java.net.Socket;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/** Clients that cut their connection at a random moment of a commit, and then ask any node for the outcome. */
+final class CutCommits {
+    private static final int CLIENTS = 6;
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration ROUND = Duration.ofMinutes(10);
+
+    private final TestCluster cluster;
+    private final AtomicInteger ids = new AtomicInteger();
+    private final Map<Integer, Told> told = new ConcurrentHashMap<>();
+    private final AtomicInteger unanswered = new AtomicInteger();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private volatile boolean stopped;
+
+    /** The sequence number is empty unless it was committed. */
+    record Told(String outcome, String seq) {}
+
+    /** What happens to the cluster meanwhile. */
+    interface Fault {
+        void strike(int number) throws Exception;
+    }
+
+    CutCommits(TestCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Goes on until {@code cuts} commits got no answer, with faults at equal distances; then checks each outcome. */
+    void run(int cuts, int faults, Fault fault) throws Exception {
+        try {
+            List<Future<?>> clients = new ArrayList<>();
+            for (int client = 0; client < CLIENTS; client++) {
+                Random random = new Random(client);
+                clients.add(threads.submit(() -> {
+                    while (!stopped && unanswered.get() < cuts) {
+                        commitAndCut(random);
+                    }
+                    return null;
+                }));
+            }
+            for (int number = 0; number < faults; number++) {
+                int due = cuts * (number + 1) / (faults + 1);
+                Poll.until(
+                        due + " cuts",
+                        ROUND,
+                        () -> unanswered.get() >= due || clients.stream().anyMatch(Future::isDone));
+                fault.strike(number);
+            }
+            for (Future<?> client : clients) {
+                client.get(ROUND.toSeconds(), TimeUnit.SECONDS);
+            }
+        } finally {
+            stopped = true;
+            threads.shutdownNow();
+        }
+        cluster.awaitHealthy();
+        check();
+    }
+
+    private void commitAndCut(Random random) throws Exception {
+        int id = ids.incrementAndGet();
+        String token = "";
+        boolean acknowledged = false;
+        try (Connection connection =
+                        cluster.node(random.nextInt(cluster.nodes().size())).connect("shop");
+                Statement statement = connection.createStatement()) {
+            statement.execute("BEGIN");
+            long began = System.nanoTime();
+            statement.execute("INSERT INTO payments VALUES (" + id + ")");
+            token = token(statement);
+            long span = Math.min(2 * (System.nanoTime() - began), TimeUnit.MILLISECONDS.toNanos(50));
+            Socket socket = ((NativeSession)
+                            connection.unwrap(JdbcConnection.class).getSession())
+                    .getProtocol()
+                    .getSocketConnection()
+                    .getMysqlSocket();
+            socket.setSoLinger(random.nextBoolean(), 0);
+            Future<Boolean> commit = threads.submit(() -> statement.execute("COMMIT"));
+            LockSupport.parkNanos((long) (span * Math.pow(random.nextDouble(), 3)));
+            socket.close();
+            commit.get();
+            acknowledged = true;
+        } catch (SQLException | ExecutionException | IOException cut) {
+            if (token.isEmpty()) {
+                return; // the node is down
+            }
+        }
+        Told outcome = ask(cluster, token, random);
+        told.put(id, outcome);
+        if (acknowledged) {
+            assertThat(outcome.outcome()).as(token).isEqualTo("committed");
+        } else {
+            unanswered.incrementAndGet();
+        }
+    }
+
+    static String token(Statement statement) throws SQLException {
+        return Engines.column(statement, "SELECT @@shareddb_transaction").get(0);
+    }
+
+    /** Asks any node, by SQL or HTTP, until the outcome is not pending. */
+    static Told ask(TestCluster cluster, String token, Random random) {
+        return Poll.value(() -> "the outcome of " + token, LIMIT, () -> {
+            int node = random.nextInt(cluster.nodes().size());
+            try {
+                Told answer = random.nextInt(4) == 0 ? byHttp(cluster, node, token) : bySql(cluster, node, token);
+                return answer.outcome().equals("pending") ? Optional.empty() : Optional.of(answer);
+            } catch (SQLException | IOException down) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    static Told byHttp(TestCluster cluster, int node, String token) throws IOException, InterruptedException {
+        JsonNode answer = new ApiClient(cluster.node(node).uiPort())
+                .get("/v1/outcomes/" + token)
+                .json();
+        return new Told(
+                answer.path("outcome").asText("pending"), answer.path("seq").asText(""));
+    }
+
+    static Told bySql(TestCluster cluster, int node, String token) throws SQLException {
+        try (Connection connection = cluster.node(node).connect("");
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SHOW SHAREDDB OUTCOME '" + token + "'")) {
+            assertThat(row.next()).isTrue();
+            return new Told(row.getString("outcome"), Objects.requireNonNullElse(row.getString("seq"), ""));
+        }
+    }
+
+    private void check() throws Exception {
+        Set<String> present;
+        try (Connection connection = cluster.leader().connect("shop");
+                Statement statement = connection.createStatement()) {
+            present = new HashSet<>(Engines.column(statement, "SELECT id FROM payments WHERE id > 0"));
+        }
+        ApiClient api = new ApiClient(cluster.leader().uiPort());
+        for (Map.Entry<Integer, Told> entry : told.entrySet()) {
+            String id = entry.getKey().toString();
+            assertThat(entry.getValue().outcome())
+                    .as("payment %s", id)
+                    .isEqualTo(present.contains(id) ? "committed" : "rolled back");
+            if (present.contains(id) && entry.getKey() % 20 == 0) {
+                assertThat(api.get("/v1/transactions/" + entry.getValue().seq())
+                                .json()
+                                .at("/changes/0/key")
+                                .asText())
+                        .isEqualTo(id);
+            }
+        }
+        System.out.printf(
+                "%d outcomes, %d of cut commits, %d rolled back%n",
+                told.size(), unanswered.get(), told.size() - present.size());
+    }
+}

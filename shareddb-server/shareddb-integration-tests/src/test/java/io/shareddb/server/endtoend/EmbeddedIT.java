@@ -1,0 +1,117 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.server.SharedDbNode;
+import io.shareddb.server.SharedDbNodeBuilder;
+import io.shareddb.server.config.Setting;
+import io.shareddb.server.examples.EmbeddedNode;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes within a Java program: two in one JVM, and nothing of them left afterwards. */
+@Tag(Tags.SMOKE)
+class EmbeddedIT {
+    private static final String PASSWORD = "embedded";
+
+    /** Threads of the JDK and of libraries that live as long as the JVM, or until their client is collected. */
+    private static final List<String> OF_THE_JVM = List.of(
+            "mysql-cj-abandoned-connection-cleanup",
+            "globalEventExecutor",
+            "process reaper",
+            "Keep-Alive-Timer",
+            "Cleaner-",
+            "CompletableFutureDelayScheduler",
+            "HttpClient-");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void twoNodesRunInOneJvmAndLeaveNothingBehind() throws Exception {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        int port = FreePorts.block(8);
+        try (SharedDbNode one = node("one", port, port);
+                SharedDbNode two = node("two", port + 4, port)) {
+            one.awaitReady(Duration.ofMinutes(3));
+            two.awaitReady(Duration.ofMinutes(3));
+            Poll.until("the initial database is on both nodes", Duration.ofMinutes(1), () -> {
+                try (Connection first = connect(one, "first");
+                        Connection second = connect(two, "first")) {
+                    return first.isValid(1) && second.isValid(1);
+                }
+            });
+            try (Connection connection = connect(one, "first");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("CREATE TABLE t (v INT PRIMARY KEY)");
+                statement.execute("INSERT INTO t VALUES (42)");
+                if (!EngineUnderTest.isMySql()) { // which has no such variable
+                    assertThat(Engines.column(statement, "SELECT @@have_ssl")).containsExactly("YES");
+                }
+            }
+            Poll.until("the other node reads it", Duration.ofMinutes(1), () -> {
+                try (Connection connection = connect(two, "first");
+                        Statement statement = connection.createStatement()) {
+                    return Engines.column(statement, "SELECT v FROM t").equals(List.of("42"));
+                }
+            });
+        }
+        Poll.until(() -> "threads ended: " + left(before), Duration.ofSeconds(30), () -> left(before)
+                .isEmpty());
+        assertThat(ProcessHandle.current()
+                        .children()
+                        .map(child -> child.info().commandLine().orElse("")))
+                .noneMatch(command -> command.contains(directory.toString()));
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void exampleOfTheModuleWorks() throws Exception {
+        assertThat(EmbeddedNode.greet(directory, FreePorts.block(4))).isEqualTo("hello from a node");
+    }
+
+    private SharedDbNode node(String name, int port, int first) throws IOException {
+        SharedDbNodeBuilder builder = SharedDbNode.builder()
+                .dataDirectory(directory.resolve(name))
+                .password(PASSWORD)
+                .set(Setting.CLUSTER_SECRET, "known to nodes alone")
+                .peers("127.0.0.1:" + (first + 2), "127.0.0.1:" + (first + 6))
+                .ports(port, port + 1, port + 2, port + 3)
+                .set(Setting.INIT_DB_NAME, "first");
+        return builder.set(
+                        Setting.ENGINE_BINARY,
+                        EngineUnderTest.binaries().server().toString())
+                .set(Setting.NODE_NAME, name)
+                .start();
+    }
+
+    private static Connection connect(SharedDbNode node, String database) throws SQLException {
+        String url = "jdbc:mysql://127.0.0.1:" + node.mysqlPort() + "/" + database
+                + "?sslMode=DISABLED&allowPublicKeyRetrieval=true&socketTimeout=30000";
+        return DriverManager.getConnection(url, "root", PASSWORD);
+    }
+
+    private static Set<String> left(Set<Thread> before) {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !before.contains(thread))
+                .map(Thread::getName)
+                .filter(name -> OF_THE_JVM.stream().noneMatch(name::startsWith))
+                .collect(Collectors.toSet());
+    }
+}

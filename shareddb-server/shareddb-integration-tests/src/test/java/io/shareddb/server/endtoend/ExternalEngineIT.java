@@ -1,0 +1,199 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.server.config.Setting;
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Tags;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes whose engines somebody else starts, late or wrongly, kills, starts again, and moves. */
+class ExternalEngineIT {
+
+    /** How late the last engine is after its node, in seconds. */
+    private static final long LATE = Depth.rounds("shareddb.test.late", 3, 60);
+
+    private static final Duration LONG = Duration.ofMinutes(2);
+
+    @TempDir
+    static Path shared;
+
+    @SuppressWarnings("NullAway.Init") // by makeData
+    private static Path data;
+
+    @TempDir
+    Path directory;
+
+    private final List<String> documented = ExternalServer.documented(EngineUnderTest.binaries());
+    private List<ExternalServer> engines = List.of();
+
+    @AfterEach
+    void stopEngines() {
+        engines.forEach(ExternalServer::close);
+    }
+
+    @BeforeAll
+    static void makeData() throws InterruptedException, SQLException {
+        data = ExternalServer.template(EngineUnderTest.binaries(), shared.resolve("template"));
+    }
+
+    @Test
+    @Tag(Tags.RANDOM)
+    void clusterOnEnginesThatAreFirstLastAndLateAndKilledLosesNothing() throws Exception {
+        try (TestCluster cluster = TestCluster.builder().directory(directory).build()) {
+            engines = ExternalServer.forEachNode(cluster, data, documented);
+            engines.get(0).start();
+            cluster.node(2).set(Setting.RELAY_HOST, "localhost");
+            cluster.startNodes();
+            engines.get(1).start();
+            Poll.until(() -> "it says what it waits for: " + cluster.node(2).status(), LONG, () -> cluster.node(2)
+                    .reason()
+                    .contains("waits for its engine: the engine at 127.0.0.1:"
+                            + engines.get(2).port()));
+            Poll.until(() -> "another says so, too: " + cluster.node(0).status(), LONG, () -> cluster.node(0)
+                    .reason()
+                    .contains("what the engine holds is not known yet of node3"));
+            boolean never = new CountDownLatch(1).await(LATE, TimeUnit.SECONDS);
+            assertThat(never).isFalse();
+            engines.get(2).start();
+            cluster.awaitReady();
+
+            try (RowWriters writers = RowWriters.start(cluster, "killed", 1)) {
+                for (boolean leader : new boolean[] {true, false}) {
+                    writers.awaitAcknowledged(50, LONG);
+                    int victim = (leader ? cluster.leader() : cluster.follower()).index();
+                    engines.get(victim).kill();
+                    writers.awaitAcknowledged(50, LONG); // the others go on
+                    engines.get(victim).start();
+                    cluster.awaitReady();
+                }
+                writers.awaitAcknowledged(50, LONG);
+                writers.stopAndVerify();
+            }
+            if (cluster.leader().index() != 2) {
+                assertThat(source(engines.get(2)))
+                        .as("where it was told to fetch from")
+                        .isEqualTo("localhost");
+            }
+
+            try (TestCluster other = TestCluster.builder().nodes(1).build()) {
+                TestNode stranger = engines.get(0).assignTo(other.node(0)).start();
+                Poll.until(() -> "refused: " + stranger.status(), LONG, () -> stranger.reason()
+                        .contains("belongs to node"));
+                assertThat(stranger.reason()).contains("is not touched");
+            }
+        }
+    }
+
+    private String source(ExternalServer engine) throws SQLException {
+        try (Connection connection = engine.connect();
+                Statement statement = connection.createStatement();
+                var row = statement.executeQuery(
+                        EngineUnderTest.isMySql() ? "SHOW REPLICA STATUS" : "SHOW SLAVE STATUS")) {
+            assertThat(row.next()).isTrue();
+            return row.getString(EngineUnderTest.isMySql() ? "Source_Host" : "Master_Host");
+        }
+    }
+
+    @Test
+    void engineThatCannotBeUsedIsToldWhatItNeeds() throws Exception {
+        int enginePort = FreePorts.block(1);
+        List<String> wrong = EngineUnderTest.isMySql() ? List.of("--skip-log-bin") : List.of("--log-slave-updates");
+        try (ExternalServer engine = engine("engine", enginePort, wrong);
+                ExternalServer repaired = engine("repaired", enginePort, documented)) {
+            engine.start();
+            try (TestCluster cluster = TestCluster.builder().nodes(1).build()) {
+                TestNode node = engine.assignTo(cluster.node(0)).start();
+                Poll.until(() -> "refused: " + node.status(), LONG, () -> node.reason()
+                        .contains("cannot be used"));
+                if (EngineUnderTest.isMySql()) {
+                    assertThat(node.reason())
+                            .contains("log_bin is OFF (remove the line skip_log_bin or disable_log_bin)")
+                            .contains("Its configuration file needs: [mysqld] innodb_native_foreign_keys=ON");
+                } else {
+                    assertThat(node.reason())
+                            .contains("log_bin is OFF (add the line: log_bin)")
+                            .contains("Its configuration file needs: [mariadb] log_bin");
+                }
+                try (Connection connection = engine.connect();
+                        Statement statement = connection.createStatement()) {
+                    for (String option :
+                            Engines.column(statement, "SHOW VARIABLES LIKE 'innodb_native_foreign_keys'")) {
+                        assertThat(node.reason()).contains(option + " is OFF (add the line: ");
+                    }
+                    assertThat(Engines.column(statement, "SHOW TABLES FROM mysql LIKE 'shareddb_node'"))
+                            .isEmpty();
+                }
+                engine.kill(); // repaired as it was told to, and the node goes on by itself
+                repaired.start();
+                cluster.awaitHealthy();
+            }
+        }
+    }
+
+    private ExternalServer engine(String name, int port, List<String> options) throws Exception {
+        return new ExternalServer(EngineUnderTest.binaries(), data, directory.resolve(name), port, options);
+    }
+
+    /** The name stays, what it stands for changes, as with containers that are made anew. */
+    @Test
+    void engineThatComesBackAtAnotherAddressIsFound() throws Exception {
+        int port = FreePorts.block(1);
+        Path hosts = directory.resolve("hosts");
+        Files.writeString(hosts, "127.0.0.1 localhost engine.test\n");
+
+        try (ExternalServer engine = engine("engine", port, documented);
+                TestCluster cluster =
+                        TestCluster.builder().nodes(1).mode(NodeMode.PROCESS).build()) {
+            TestNode node = engine.assignTo(cluster.node(0))
+                    .set(Setting.DB_COMPONENT_NAME, "engine.test")
+                    .setEnvironment("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts + " -Dsun.net.inetaddr.ttl=1")
+                    .start();
+            engine.start();
+            cluster.awaitHealthy();
+            try (Connection connection = node.connect("");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("CREATE DATABASE d");
+                statement.execute("CREATE TABLE d.t (v INT PRIMARY KEY)");
+                statement.execute("INSERT INTO d.t VALUES (1)");
+            }
+
+            engine.kill();
+            engine.move("127.0.0.2", port);
+            Files.writeString(hosts, "127.0.0.1 localhost\n127.0.0.2 engine.test\n");
+            engine.start();
+            Poll.until(() -> "it writes again: " + node.status(), LONG, () -> {
+                try (Connection connection = node.connect("");
+                        Statement statement = connection.createStatement()) {
+                    statement.execute("REPLACE INTO d.t VALUES (2)");
+                    return true;
+                }
+            });
+            try (Connection connection = engine.connect();
+                    Statement statement = connection.createStatement()) {
+                assertThat(Engines.column(statement, "SELECT v FROM d.t ORDER BY v"))
+                        .containsExactly("1", "2");
+            }
+        }
+    }
+}

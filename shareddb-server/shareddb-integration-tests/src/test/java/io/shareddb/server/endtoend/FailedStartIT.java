@@ -1,0 +1,78 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.server.SharedDbNode;
+import io.shareddb.server.config.Setting;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A program that embeds a node can try again. */
+@Tag(Tags.MARIADB)
+class FailedStartIT {
+    @TempDir
+    Path directory;
+
+    private final int port = FreePorts.block(4);
+
+    private SharedDbNode start() throws IOException {
+        return SharedDbNode.builder()
+                .dataDirectory(directory.resolve("node"))
+                .password("secret")
+                .ports(port, port + 1, port + 2, port + 3)
+                .set(Setting.NODE_NAME, "again")
+                .start();
+    }
+
+    @Test
+    void nodeStartsInTheSameProcessOnceWhatWasInItsWayIsGone() throws Exception {
+        Path node = Files.createDirectories(directory.resolve("node"));
+        Set<Thread> before = threads();
+        for (int taken = port; taken < port + 4; taken++) {
+            try (ServerSocket socket = new ServerSocket()) {
+                socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), taken));
+                assertThatThrownBy(this::start).isInstanceOf(IOException.class).hasMessageContaining(":" + taken);
+            }
+        }
+        for (String folder : List.of("log", "archive")) { // a file in the place of each
+            Files.createFile(node.resolve(folder));
+            try (SharedDbNode failing = start()) {
+                assertThat(failing.failure().toCompletableFuture().get(1, TimeUnit.MINUTES))
+                        .hasMessageContaining(folder);
+            }
+            Files.delete(node.resolve(folder));
+        }
+        Poll.until("no thread is left", Duration.ofSeconds(20), () -> {
+            Set<Thread> left = threads();
+            left.removeAll(before);
+            return left.isEmpty();
+        });
+        try (SharedDbNode well = start()) {
+            well.awaitReady(Duration.ofMinutes(2));
+        }
+    }
+
+    /** Of nodes: their logs, ports, engines and roles. */
+    private static Set<Thread> threads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().matches("(again|shareddb|proxy|XNIO|administration).*"))
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+}

@@ -1,0 +1,136 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.server.config.Setting;
+import io.shareddb.testing.ExpectedLog;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * One node's disk takes no more writes: the others go on, it says why it does not, and comes back by itself when it
+ * can.
+ */
+@Tag(Tags.SOAK) // mounts file systems
+@ExpectedLog({"the disk of", "the log of", "exit code", "No space left", "Input/output error", "Read-only file system"})
+class FailingDiskIT {
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final int WRITERS = 3;
+    private static final int MEGABYTE = 1 << 20;
+    private static final int REFUSED_BELOW = 200; // megabytes
+
+    @TempDir
+    private Path directory;
+
+    /** Leader or follower: which node it happens to. */
+    private interface Choice {
+        TestNode of(TestCluster cluster);
+    }
+
+    @Test
+    void followerWithoutRoomHoldsNobodyUp() throws Exception {
+        fillDisk(TestCluster::follower);
+    }
+
+    @Test
+    void leaderWithoutRoomLetsAnotherNodeLead() throws Exception {
+        fillDisk(TestCluster::leader);
+    }
+
+    private void fillDisk(Choice choice) throws Exception {
+        List<SmallDisk> disks = new ArrayList<>();
+        try {
+            Path home = directory.resolve("cluster");
+            for (int node = 0; node < 3; node++) {
+                disks.add(SmallDisk.mount(home.resolve("node" + (node + 1)), 1_000));
+            }
+            try (TestCluster cluster = startOnSmallDisks(home)) {
+                try (RowWriters writers = RowWriters.start(cluster, "full", WRITERS)) {
+                    writers.awaitAcknowledged(100, LIMIT);
+                    TestNode node = choice.of(cluster);
+                    disks.get(node.index()).fill();
+                    Poll.until(
+                            () -> "another node leads; " + cluster.describe(), LIMIT, () -> cluster.leader() != node);
+                    writers.awaitAcknowledged(2_000, LIMIT);
+                    // or there was so little left that its log could not even write down the new leader's term
+
+                    Poll.until(
+                            () -> "it says why; " + cluster.describe(),
+                            LIMIT,
+                            () -> node.lastExitCode().isPresent()
+                                    || node.reason().contains("its disk is nearly full"));
+                    // it may have let go of old segments of its log since, and that does not help it
+                    assertThat(disks.get(node.index()).free()).isLessThan(REFUSED_BELOW * (long) MEGABYTE);
+                    disks.get(node.index()).empty();
+                    check(writers);
+                }
+            }
+        } finally {
+            for (SmallDisk disk : disks) {
+                disk.close();
+            }
+        }
+    }
+
+    /** Broken for good: every sync and every read from the device fails, and the file system becomes read-only. */
+    @Test
+    void leaderWhoseDiskBreaksLetsAnotherNodeLeadAndGetsANewOne() throws Exception {
+        List<SmallDisk> disks = new ArrayList<>();
+        try {
+            Path home = directory.resolve("cluster");
+            for (int node = 0; node < 3; node++) {
+                Path image = directory.resolve("node" + (node + 1) + ".disk");
+                Optional<SmallDisk> disk = SmallDisk.mount(home.resolve("node" + (node + 1)), image, 1_500);
+                assertThat(disk).as("may mount a file system from a file").isPresent();
+                disks.add(disk.get());
+            }
+            try (TestCluster cluster = startOnSmallDisks(home)) {
+                TestNode node = cluster.leader();
+                disks.get(node.index()).fail();
+                // nobody writes: it is noticed all the same
+                Poll.until(() -> "another node leads; " + cluster.describe(), LIMIT, () -> cluster.leader() != node);
+                try (RowWriters writers = RowWriters.start(cluster, "broken", WRITERS)) {
+                    writers.awaitAcknowledged(500, LIMIT);
+
+                    Poll.until("the operator ends", LIMIT, () -> node.lastExitCode()
+                            .isPresent());
+                    disks.get(node.index()).replace();
+                    check(writers);
+                }
+            }
+        } finally {
+            for (SmallDisk disk : disks) {
+                disk.close();
+            }
+        }
+    }
+
+    /** Writes go on, every node is whole again, nothing is lost and nothing there twice. */
+    private static void check(RowWriters writers) throws Exception {
+        writers.awaitAcknowledged(100, LIMIT);
+        writers.stopAndVerify();
+    }
+
+    private static TestCluster startOnSmallDisks(Path home) throws IOException {
+        return TestCluster.builder()
+                .mode(NodeMode.PROCESS)
+                .directory(home)
+                .set(Setting.LEADER_TIMEOUT, "1s")
+                .set(Setting.LOG_RETENTION_SIZE, "128MB")
+                .set(Setting.DISK_WARN, "300MB")
+                .set(Setting.DISK_REFUSE, REFUSED_BELOW + "MB")
+                .start();
+    }
+}

@@ -1,0 +1,93 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.server.config.Setting;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Three nodes on three addresses of this machine, with the same ports and settings, find each other by FluxOS alone.
+ */
+class FluxDiscoveryIT {
+
+    private final List<String> instances = new CopyOnWriteArrayList<>();
+    private final AtomicInteger asked = new AtomicInteger();
+    private HttpServer flux;
+
+    @BeforeEach
+    void startFlux() throws IOException {
+        flux = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        flux.createContext("/apps/location/shop", exchange -> {
+            boolean ready = asked.incrementAndGet() > 2; // the first ones hear that FluxOS itself is not up yet
+            String data = instances.stream()
+                    .map(ip -> "{\"ip\":\"" + ip + ":16127\",\"staticIp\":false,\"osUptime\":1}")
+                    .reduce((one, other) -> one + "," + other)
+                    .orElse("");
+            byte[] body = (ready
+                            ? "{\"status\":\"success\",\"data\":[" + data + "]}"
+                            : "{\"status\":\"error\",\"data\":{\"code\":0,\"name\":\"Error\",\"message\":\"not ready\"}}")
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        flux.start();
+    }
+
+    @AfterEach
+    void stop() {
+
+        flux.stop(0);
+    }
+
+    @Test
+    void instancesOfAnApplicationFormACluster() throws Exception {
+        int firstPort = FreePorts.block(4);
+        try (TestCluster cluster = TestCluster.builder()
+                .set(Setting.PEERS, "")
+                .set(Setting.DB_APPNAME, "shop")
+                .set(Setting.WHITELIST, "127.0.0.0/8")
+                .set(Setting.FLUX_API, "http://127.0.0.1:" + flux.getAddress().getPort())
+                .build()) {
+            for (TestNode node : cluster.nodes()) {
+                String ip = "127.0.0." + (node.index() + 2);
+                instances.add(ip);
+                node.setPorts(firstPort)
+                        .set(Setting.BIND_ADDRESS, ip)
+                        .set(Setting.FLUX_NODE_HOST_IP, ip)
+                        .start();
+            }
+            cluster.awaitHealthy();
+            assertThat(asked.get()).isGreaterThan(2);
+
+            cluster.node(0)
+                    .execute(
+                            "CREATE DATABASE shop",
+                            "CREATE TABLE shop.t (a INT PRIMARY KEY)",
+                            "INSERT INTO shop.t VALUES (1)");
+            cluster.awaitHealthy();
+            for (TestNode node : cluster.nodes()) {
+                try (Connection connection = node.connect("shop");
+                        Statement statement = connection.createStatement()) {
+                    assertThat(Engines.column(statement, "SELECT a FROM t")).containsExactly("1");
+                }
+            }
+        }
+    }
+}

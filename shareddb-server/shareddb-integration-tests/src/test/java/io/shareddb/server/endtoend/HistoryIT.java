@@ -1,0 +1,88 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.junit.SharedDbTest;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.server.endtoend.ApiClient.Answer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Transactions of the history by HTTP, and taking them back. */
+@SharedDbTest(nodes = 1, exclusive = true) // the test counts the rows of the whole history
+class HistoryIT {
+
+    @Test
+    void transactionIsShownWithItsRowsAndTakenBack(TestCluster cluster) throws Exception {
+        ApiClient api = new ApiClient(cluster.leader().uiPort());
+        try (Connection connection = cluster.leader().connect("shop", "&createDatabaseIfNotExist=true");
+                Statement statement = connection.createStatement()) {
+            statement.execute(
+                    "CREATE TABLE goods (id INT PRIMARY KEY, name VARCHAR(20), price DECIMAL(9,2), raw VARBINARY(9),"
+                            + " twice DECIMAL(10,2) AS (price * 2))");
+            statement.execute(
+                    "INSERT INTO goods (id, name, price, raw) VALUES (1, 'lamp', 89, X'00FF'), (2, 'rug', 120.5, NULL),"
+                            + " (3, NULL, NULL, '')");
+            List<String> before = rows(statement);
+            statement.execute("UPDATE goods SET price = 0, name = CONCAT(name, '!')");
+            String mistake = newest(api, "?kind=update");
+            statement.execute("DELETE FROM goods WHERE id = 2");
+            String deletion = newest(api, "?table=shop.goods");
+
+            JsonNode shown = api.get("/v1/transactions/" + mistake).json();
+            assertThat(shown.path("tables").toString())
+                    .isEqualTo("[{\"name\":\"shop.goods\",\"inserted\":0,\"updated\":3,\"deleted\":0}]");
+            assertThat(shown.path("changes").path(0).path("before").toString())
+                    .isEqualTo("[1,\"lamp\",\"89.00\",{\"base64\":\"AP8=\"},\"178.00\"]");
+
+            Answer refused = api.send("POST", "/v1/transactions/" + mistake + "/revert", "{}");
+            assertThat(refused.status()).isEqualTo(409); // a row is gone
+            assertThat(refused.json().path("code").asText()).isEqualTo("changed-since");
+            JsonNode preview = revert(api, deletion, "?dryRun=true");
+            assertThat(preview.path("allowed").asBoolean()).isTrue();
+            assertThat(rows(statement)).hasSize(2);
+
+            revert(api, deletion, "");
+            revert(api, mistake, "");
+            assertThat(rows(statement)).isEqualTo(before);
+            revert(api, newest(api, ""), ""); // the reversal itself
+            assertThat(rows(statement)).isNotEqualTo(before).hasSize(3);
+
+            statement.execute("CREATE TABLE films (id INT PRIMARY KEY, content LONGBLOB)");
+            statement.execute("INSERT INTO films VALUES (1, ''), (2, REPEAT('x', 5000000))");
+            String large = "/v1/transactions/" + newest(api, "?table=shop.films&kind=insert");
+            assertThat(api.get(large).json().path("complete").asBoolean(true)).isFalse();
+            assertThat(api.send("POST", large + "/revert", "{}").text()).contains("too large");
+        }
+        assertThat(api.get("/v1/transactions/999999").status()).isEqualTo(404);
+        assertThat(api.get("/v1/transactions?range=soon").status()).isEqualTo(400);
+        long rows = 0;
+        for (JsonNode bucket :
+                api.get("/v1/transactions/histogram?range=1h").json().path("buckets")) {
+            rows += bucket.path("updated").asLong();
+        }
+        assertThat(rows).isEqualTo(9);
+    }
+
+    private static JsonNode revert(ApiClient api, String seq, String query) throws Exception {
+        Answer answer = api.send("POST", "/v1/transactions/" + seq + "/revert" + query, "{}");
+        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        return answer.json();
+    }
+
+    private static String newest(ApiClient api, String query) throws Exception {
+        Answer answer = api.get("/v1/transactions" + query);
+        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        return answer.json().path("items").path(0).path("seq").asText();
+    }
+
+    private static List<String> rows(Statement statement) throws SQLException {
+        return Engines.column(
+                statement, "SELECT CONCAT_WS('|', id, name, price, HEX(raw), twice) FROM goods ORDER BY id");
+    }
+}

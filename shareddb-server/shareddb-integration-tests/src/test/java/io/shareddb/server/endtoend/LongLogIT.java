@@ -1,0 +1,46 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.server.config.Setting;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import org.junit.jupiter.api.Test;
+
+/** A node that joins a cluster with a long log receives a copy, and not the log's beginning as well. */
+class LongLogIT {
+    /** Rows of 4 MB that exceed the 64 MB up to which a new node receives the whole log. */
+    private static final int LARGE_ROWS = 22;
+
+    @Test
+    void aLongLogIsNotSentToANewNodeBesidesTheCopy() throws Exception {
+        try (TestCluster cluster = TestCluster.builder()
+                .nodes(1)
+                .set(Setting.CLUSTER_TLS, "false")
+                .set(Setting.LOG_RETENTION_SIZE, "512MB")
+                .start()) {
+            cluster.leader()
+                    .execute(
+                            "CREATE DATABASE load_test",
+                            "CREATE TABLE load_test.large (id INT PRIMARY KEY, v LONGBLOB)");
+            try (Connection connection = cluster.leader().connect("load_test");
+                    PreparedStatement insert = connection.prepareStatement("INSERT INTO large VALUES (?, ?)")) {
+                for (int i = 0; i < LARGE_ROWS; i++) {
+                    insert.setInt(1, i);
+                    insert.setBytes(2, RandomBytes.of(4_000_000 + i));
+                    insert.executeUpdate();
+                }
+            }
+            Path first = Path.of("00000000000000000001.segment");
+            assertThat(cluster.node(0).layout().log().resolve(first)).exists();
+
+            TestNode late = cluster.addNode().start();
+
+            cluster.assertEnginesEqual();
+            assertThat(late.layout().log().resolve(first)).doesNotExist();
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Trees;
+import io.shareddb.server.config.Setting;
+import io.shareddb.testing.ExpectedLog;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Nodes come to a running cluster, move, lose their disks, and are removed, while clients write. */
+@OnFeatureCluster
+@ExpectedLog("was removed from the cluster")
+class MembershipIT {
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final int WRITERS = 3;
+
+    private final TestCluster cluster;
+
+    MembershipIT(TestCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    private Launcher.Outcome command(String... arguments) throws Exception {
+        return Launcher.run(cluster.follower(), arguments);
+    }
+
+    /** The nodes that the leader lists. */
+    private List<JsonNode> listed() throws IOException, InterruptedException {
+        List<JsonNode> nodes = new ArrayList<>();
+        JsonMapper.builder()
+                .build()
+                .readTree(cluster.leader().send("GET", "/v1/cluster", "").body())
+                .path("nodes")
+                .forEach(nodes::add);
+        return nodes;
+    }
+
+    private static void awaitFollowing(TestNode node, boolean votes) {
+        Poll.until(() -> "it follows, votes=" + votes + "; " + node.status(), LIMIT, () -> {
+            JsonNode own = node.status();
+            return own.path("state").asText().equals("FOLLOWING")
+                    && own.path("votes").asBoolean(!votes) == votes
+                    && own.path("committedSeq").asLong() > 0;
+        });
+    }
+
+    private static void awaitRows(TestNode node, int count) {
+        Poll.until("it has the rows", LIMIT, () -> {
+            try (Connection connection = node.connect("load_test");
+                    Statement statement = connection.createStatement()) {
+                return Engines.column(statement, "SELECT COUNT(*) >= " + count + " FROM members")
+                        .equals(List.of("1"));
+            }
+        });
+    }
+
+    @Test
+    void nodesJoinMoveAndAreRemovedWhileClientsWrite() throws Exception {
+        RowWriters writers = RowWriters.start(cluster, "members", WRITERS);
+        try (writers) {
+            writers.awaitAcknowledged(300, LIMIT);
+            TestNode fourth = cluster.addNode().start();
+            TestNode replica = cluster.addNode()
+                    .set(Setting.NODE_NAME, "replica1")
+                    .set(Setting.NODE_KIND, "replica")
+                    .start();
+            awaitFollowing(fourth, true);
+            awaitFollowing(replica, false);
+            awaitRows(fourth, 300);
+            awaitRows(replica, 300);
+            assertThat(listed()).hasSize(5);
+
+            fourth.stop();
+            fourth.setPorts(FreePorts.block(4)).start();
+            awaitFollowing(fourth, true);
+            Poll.until("the leader knows where it is", LIMIT, () -> listed().stream()
+                    .anyMatch(node -> node.path("name").asText().equals("node4")
+                            && fourth.url().endsWith(node.path("ui").asText())
+                            && node.path("state").asText().equals("FOLLOWING")));
+
+            Launcher.Outcome removal = command("remove", "--yes", "node4");
+            assertThat(removal.exitCode()).as(removal.output()).isZero();
+            assertThat(removal.output()).contains("node4 is removed");
+            awaitRemoved(fourth);
+            fourth.stop();
+            fourth.setPorts(FreePorts.block(4)).start();
+            awaitRemoved(fourth);
+            assertThat(command("remove", "--yes", "replica1").exitCode()).isZero();
+            awaitRemoved(replica);
+            Poll.until("three are listed", LIMIT, () -> listed().size() == 3); // the leader polls its peers
+            fourth.stop();
+            replica.stop();
+
+            writers.awaitAcknowledged(100, LIMIT);
+            writers.stopAndVerify();
+        }
+    }
+
+    private static void awaitRemoved(TestNode node) {
+        Poll.until(() -> "it says that it was removed; " + node.status(), LIMIT, () -> {
+            JsonNode own = node.status();
+            return own.path("state").asText().equals("FAILED")
+                    && own.path("reason").asText().contains("was removed from the cluster");
+        });
+    }
+
+    @Test
+    void nodeThatLostItsDiskComesBackAsANewOneAndLeaderThatIsRemovedHandsOver() throws Exception {
+        RowWriters writers = RowWriters.start(cluster, "survivors", WRITERS);
+        try (writers) {
+            writers.awaitAcknowledged(300, LIMIT);
+            TestNode lost = cluster.follower();
+            String former = lost.status().path("memberId").asText();
+            lost.kill();
+            Trees.delete(lost.layout().directory());
+            lost.start();
+            Poll.until(
+                    () -> "it is back under another id; " + cluster.describe(),
+                    LIMIT,
+                    () -> !lost.status().path("memberId").asText().equals(former)
+                            && lost.state().equals("FOLLOWING")
+                            && lost.status().path("votes").asBoolean());
+            assertThat(listed())
+                    .hasSize(3)
+                    .noneMatch(node -> node.path("memberId").asText().equals(former));
+            writers.awaitAcknowledged(100, LIMIT);
+            writers.stop();
+            cluster.assertEnginesEqual();
+
+            TestNode leader = cluster.leader();
+            Launcher.Outcome removal = command("remove", "--yes", leader.name());
+            assertThat(removal.exitCode()).as(removal.output()).isZero();
+            Poll.until(() -> "the former leader says so; " + cluster.describe(), LIMIT, () -> leader.reason()
+                    .contains("was removed"));
+            Poll.until(() -> "two are left; " + cluster.describe(), LIMIT, () -> listed().size() == 2);
+            try (Connection connection = cluster.leader().connect("load_test");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("INSERT INTO survivors (writer, number) VALUES (99, 1)");
+            }
+            leader.stop(); // it joins again without its files
+            Trees.delete(leader.layout().directory());
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.shareddb.server.endtoend;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.server.config.Setting;
+import io.shareddb.testing.Tags;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Engines of different products or series do not become one database. */
+@Tag(Tags.MYSQL)
+class MixedEnginesIT {
+    private static final String MARIADB = EngineUnderTest.packaged().describe();
+    private static final String MYSQL = EngineUnderTest.binaries().describe();
+
+    @Test
+    void formNothing() throws Exception {
+        try (TestCluster cluster = TestCluster.builder().nodes(2).build()) {
+            cluster.node(0).set(Setting.ENGINE_BINARY, "");
+            cluster.startNodes();
+            for (TestNode node : cluster.nodes()) {
+                awaitReason(node, "the engines do not fit together: node1 has " + MARIADB + ", node2 has " + MYSQL);
+            }
+        }
+    }
+
+    @Test
+    void oneThatDoesNotFitIsNotTakenIn() throws Exception {
+        try (TestCluster cluster = TestCluster.builder().nodes(1).build()) {
+            cluster.node(0).set(Setting.ENGINE_BINARY, "").start();
+            cluster.awaitHealthy();
+            awaitReason(cluster.addNode().start(), "its engine is " + MYSQL + ", the cluster's " + MARIADB);
+        }
+    }
+
+    private static void awaitReason(TestNode node, String reason) {
+        node.await("says: " + reason, status -> status.path("reason").asText().contains(reason));
+    }
+}

@@ -1,0 +1,19 @@
+package io.shareddb.server.endtoend;
+
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.SharedDbTest;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a class on the shared cluster of processes that has the default leader timeout and a short log. TLS is off,
+ * because these tests restart and copy nodes often. The feature cluster covers restarts and copies under TLS.
+ */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+@SharedDbTest(
+        mode = NodeMode.PROCESS,
+        settings = {"LEADER_TIMEOUT=1s", "LOG_RETENTION_SIZE=16MB", "CLUSTER_TLS=false", "CLIENT_TLS=off"})
+@interface OnFaultCluster {}

@@ -1,0 +1,14 @@
+package io.shareddb.server.endtoend;
+
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.SharedDbTest;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** Runs a class on the shared cluster of processes whose leader survives a busy machine. */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+@SharedDbTest(mode = NodeMode.PROCESS, settings = "HISTORY_STATEMENTS=true")
+@interface OnFeatureCluster {}

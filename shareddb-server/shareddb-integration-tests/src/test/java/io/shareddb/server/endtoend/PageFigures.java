@@ -1,0 +1,265 @@
+package io.shareddb.server.endtoend;
+
+import com.google.gson.JsonObject;
+import com.microsoft.playwright.CDPSession;
+import com.microsoft.playwright.Page;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.DoubleSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Measures the pages of a running cluster on this machine; {@code bench/pages.sh} starts it. One thread. */
+@Command(
+        name = "bench/pages.sh",
+        mixinStandardHelpOptions = true,
+        showDefaultValues = true,
+        description = "Measures the pages of a running cluster. Leaves the database page_figures there (1 GB a node).")
+@SuppressWarnings("FieldCanBeFinal") // picocli sets them
+final class PageFigures implements Callable<Integer> {
+    private static final int RUNS = 7;
+    private static final int ROWS = 10_000_000;
+    private static final int BATCH = 100_000;
+    private static final int COLUMNS = 200;
+    private static final int SESSIONS = 500;
+
+    enum Part {
+        FILL,
+        FIRST,
+        LARGE,
+        SESSIONS,
+        MEMORY
+    }
+
+    @Option(names = "--ui-port", description = "Of any node.")
+    private int uiPort = 8008;
+
+    @Option(names = "--mysql-ports", split = ",", description = "Of all nodes.")
+    private List<Integer> mysqlPorts = new ArrayList<>(List.of(3307, 3308, 3309));
+
+    @Option(names = "--password-file", description = "Holds the password of root.")
+    private Path passwordFile = Path.of("shareddb-data", "password");
+
+    @Option(names = "--parts", split = ",", description = "What to do. LARGE needs FILL once.")
+    private List<Part> parts = new ArrayList<>(List.of(Part.values()));
+
+    @Option(names = "--minutes", description = "How long the overview stays open.")
+    private int minutes = 60;
+
+    public static void main(String[] arguments) {
+        System.exit(new CommandLine(new PageFigures())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(arguments));
+    }
+
+    @Override
+    public Integer call() throws IOException, SQLException {
+        try (Browser browser = Browser.start()) {
+            browser.logIn(address(""), password());
+            for (Part part : parts) {
+                switch (part) {
+                    case FILL -> fill();
+                    case FIRST -> firstPage(browser.page());
+                    case LARGE -> large(browser);
+                    case SESSIONS -> sessions(browser);
+                    case MEMORY -> memory(browser);
+                }
+            }
+            List<String> complaints = browser.complaints(); // a node that died is among them
+            complaints.forEach(System.err::println);
+            return complaints.isEmpty() ? 0 : 1;
+        }
+    }
+
+    private String address(String view) {
+        return "http://127.0.0.1:" + uiPort + "/#/" + view;
+    }
+
+    private String password() throws IOException {
+        return Files.readString(passwordFile).strip();
+    }
+
+    private Connection connect(int client) throws IOException, SQLException {
+        String url = "jdbc:mysql://127.0.0.1:" + mysqlPorts.get(client % mysqlPorts.size());
+        return DriverManager.getConnection(url + "/?sslMode=DISABLED&allowPublicKeyRetrieval=true", "root", password());
+    }
+
+    /** Most columns are added afterwards, which takes neither time nor space. */
+    private void fill() throws IOException, SQLException {
+        try (Connection connection = connect(0);
+                Statement sql = connection.createStatement()) {
+            sql.execute("DROP DATABASE IF EXISTS page_figures");
+            sql.execute("CREATE DATABASE page_figures");
+            sql.execute("USE page_figures");
+            sql.execute("CREATE TABLE documents (id INT PRIMARY KEY, body LONGTEXT, scan LONGBLOB)");
+            sql.execute("INSERT INTO documents VALUES (1, REPEAT('some text ', 1000000), NULL)");
+            sql.execute("INSERT INTO documents VALUES (2, NULL, REPEAT(0xff, 10000000))");
+            sql.execute("CREATE TABLE wide (id INT PRIMARY KEY, c2 INT)");
+            sql.execute("INSERT INTO wide VALUES (1, 1)");
+            int rows = 1;
+            while (rows < ROWS) {
+                rows += sql.executeUpdate("INSERT INTO wide SELECT id + " + rows + ", id % 1000 FROM wide WHERE id <= "
+                        + Math.min(BATCH, ROWS - rows));
+            }
+            sql.execute(IntStream.rangeClosed(3, COLUMNS)
+                    .mapToObj(column -> "ADD c" + column + " SMALLINT DEFAULT " + column)
+                    .collect(Collectors.joining(", ", "ALTER TABLE wide ", "")));
+        }
+    }
+
+    /** By the browser's clock, from the start of the navigation until the picture of the cluster is in the page. */
+    private void firstPage(Page page) {
+        page.addInitScript("""
+                window.shown = new Promise(done => new MutationObserver((_, observer) => {
+                  if (!document.querySelector('.node-card')) return;
+                  observer.disconnect();
+                  done(performance.now());
+                }).observe(document, { childList: true, subtree: true }))""");
+        CDPSession tools = page.context().newCDPSession(page);
+        DoubleSupplier load = () -> {
+            page.navigate("about:blank");
+            page.navigate(address("overview"));
+            return number(page.evaluate("window.shown"));
+        };
+        report("first page, empty cache", () -> {
+            tools.send("Network.clearBrowserCache");
+            return load.getAsDouble();
+        });
+        double bytes = number(
+                page.evaluate("performance.getEntries().reduce((sum, one) => sum + (one.transferSize ?? 0), 0)"));
+        System.out.printf(Locale.ROOT, "first page: %.0f kB%n", bytes / 1000);
+        report("first page, again", load);
+    }
+
+    private void large(Browser browser) {
+        Page page = browser.page();
+        String wide = "data/page_figures/wide";
+        time(browser, "large table, open", "nodes", () -> browser.open(address(wide)), "[role=gridcell]");
+        time(browser, "large table, next page", wide, () -> page.click("[aria-label='Next rows']"), cell(ROWS - 100));
+        time(
+                browser,
+                "large table, filter by key",
+                wide,
+                () -> page.navigate(address(wide + "?filter=id:le:5000000")),
+                cell(5_000_000));
+        time(
+                browser,
+                "large table, last cell",
+                wide,
+                () -> page.press(cell(ROWS), "Control+End"),
+                "[aria-colindex='201']:focus");
+        String documents = "data/page_figures/documents";
+        time(browser, "table with values of 10 MB", "nodes", () -> browser.open(address(documents)), "[role=gridcell]");
+        time(
+                browser,
+                "text of 10 MB",
+                documents,
+                () -> page.dblclick("[role=gridcell]:has-text('some')"),
+                "dialog pre");
+        time(
+                browser,
+                "bytes of 10 MB",
+                documents,
+                () -> page.dblclick("[role=gridcell]:has-text('0xff')"),
+                "dialog pre");
+        browser.open(address("query"));
+        browser.field("Rows at most").selectOption("100000");
+        String sql = "SELECT id, c2, c3, c4, MD5(id), NOW() FROM page_figures.wide";
+        time(browser, "result of 100,000 rows", "query", () -> browser.run(sql), "[aria-rowcount='100001']");
+    }
+
+    private void sessions(Browser browser) throws IOException, SQLException {
+        List<Connection> clients = new ArrayList<>();
+        try {
+            while (clients.size() < SESSIONS) {
+                clients.add(connect(clients.size()));
+            }
+            time(
+                    browser,
+                    SESSIONS + " sessions",
+                    "nodes",
+                    () -> browser.open(address("sessions")),
+                    "tr:nth-child(" + SESSIONS + ")");
+        } finally {
+            for (Connection client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    /** What scripts and the document hold after a garbage collection. */
+    private void memory(Browser browser) {
+        Page page = browser.page();
+        page.navigate("about:blank");
+        browser.open(address("overview"));
+        CDPSession tools = page.context().newCDPSession(page);
+        for (int minute = 0; minute <= minutes; minute++) {
+            if (minute > 0) {
+                page.waitForTimeout((double) Duration.ofMinutes(1).toMillis());
+            }
+            tools.send("HeapProfiler.collectGarbage");
+            JsonObject heap = tools.send("Runtime.getHeapUsage");
+            double bytes = heap.entrySet().stream()
+                    .filter(part -> !part.getKey().equals("totalSize"))
+                    .mapToDouble(part -> part.getValue().getAsDouble())
+                    .sum();
+            System.out.printf(
+                    Locale.ROOT,
+                    "overview after %d min: %.2f MB, %s%n",
+                    minute,
+                    bytes / 1e6,
+                    tools.send("Memory.getDOMCounters"));
+        }
+    }
+
+    private static String cell(int value) {
+        return "[role=gridcell]:text-is('" + value + "')";
+    }
+
+    /** From an action in {@code view} until {@code selector} is drawn. Includes the time that remote control takes. */
+    private void time(Browser browser, String what, String view, Runnable action, String selector) {
+        report(what, () -> {
+            browser.open(address("nodes"));
+            browser.open(address(view));
+            long start = System.nanoTime();
+            action.run();
+            browser.page()
+                    .waitForCondition(() -> browser.page().locator(selector).count() > 0);
+            browser.awaitFrames();
+            double millis = (System.nanoTime() - start) / 1e6;
+            browser.page().keyboard().press("Escape");
+            return millis;
+        });
+    }
+
+    private static void report(String what, DoubleSupplier run) {
+        double[] millis = DoubleStream.generate(run).limit(RUNS).sorted().toArray();
+        System.out.printf(
+                Locale.ROOT,
+                "%s: median %.0f ms (%.0f to %.0f)%n",
+                what,
+                millis[RUNS / 2],
+                millis[0],
+                millis[RUNS - 1]);
+    }
+
+    private static double number(@Nullable Object value) {
+        return ((Number) Objects.requireNonNull(value)).doubleValue();
+    }
+}

@@ -1,0 +1,121 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.TestCluster;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Sessions run routines and triggers, then the leader changes: exactly those that held something are told. */
+record ProgramStateScenario(TestCluster cluster) {
+    private static final int STATE_LOST = 1053;
+
+    /** {@code #} stands for the node, because sessions on two nodes cannot hold one lock. */
+    private static final List<String> DEFINITIONS = List.of(
+            "CREATE TABLE plain (n INT)",
+            "CREATE TABLE locking (n INT)",
+            "CREATE TABLE earlier (n INT)",
+            "CREATE TABLE freed (n INT)",
+            "CREATE TRIGGER a BEFORE INSERT ON plain FOR EACH ROW SET NEW.n = LENGTH('a@b')",
+            "CREATE TRIGGER b BEFORE INSERT ON locking FOR EACH ROW SET NEW.n = GET_LOCK('trigger#', 0)",
+            "CREATE TRIGGER c BEFORE INSERT ON earlier FOR EACH ROW SET @last = NEW.n",
+            "CREATE TRIGGER d BEFORE INSERT ON freed FOR EACH ROW SET NEW.n = (@last := 1)",
+            "CREATE VIEW seen AS SELECT n FROM locking",
+            "CREATE PROCEDURE quiet() SELECT COUNT(*) FROM locking",
+            "CREATE PROCEDURE caller() CALL take()",
+            "CREATE PROCEDURE take() DO 'it''s', GET_LOCK('call#', 0)",
+            "CREATE PROCEDURE give() DO RELEASE_LOCK('call#')",
+            "CREATE PROCEDURE balanced() BEGIN CALL take(); CALL give(); END",
+            "CREATE PROCEDURE fails() BEGIN DO GET_LOCK('failed#', 0); SIGNAL SQLSTATE '45000'; END",
+            "CREATE PROCEDURE `zählen`() SELECT 1 INTO @n",
+            "CREATE PROCEDURE never() IF 0 THEN SET @n = 1; END IF",
+            "CREATE FUNCTION named(n TEXT) RETURNS INT RETURN GET_LOCK(n, 0)",
+            "CALL quiet()",
+            "RENAME TABLE earlier TO noting",
+            "CALL quiet()",
+            "DROP TRIGGER d");
+
+    private static final List<String> HOLD_NOTHING = List.of(
+            "CALL quiet()",
+            "CALL never()",
+            "CALL balanced()",
+            "CALL take(); CALL give()",
+            "CALL take(); DO RELEASE_ALL_LOCKS()",
+            "INSERT INTO plain VALUES (LENGTH('noting'))",
+            "INSERT INTO freed VALUES (1)",
+            "SELECT * FROM noting FOR UPDATE");
+    private static final List<String> HOLD_SOMETHING = List.of(
+            "CALL caller()",
+            "CALL fails()",
+            "CALL zählen()",
+            "SELECT named('function#')",
+            "INSERT INTO plain VALUES (named('insert#'))",
+            "INSERT INTO seen VALUES (1)",
+            "INSERT INTO noting VALUES (1)",
+            "INSERT INTO noting VALUES (?)",
+            "USE mysql; CALL programs#.zählen()");
+
+    private record Session(Connection connection, String label, boolean holds) {}
+
+    void run() throws Exception {
+        List<Session> sessions = new ArrayList<>();
+        try {
+            for (int node : List.of(cluster.leader().index(), cluster.follower().index())) {
+                sessions.add(open(node, DEFINITIONS, false));
+                for (String script : HOLD_NOTHING) {
+                    sessions.add(open(node, List.of(script.split("; ")), false));
+                }
+                for (String script : HOLD_SOMETHING) {
+                    sessions.add(open(node, List.of(script.split("; ")), true));
+                }
+            }
+            cluster.switchover();
+            assertThat(sessions).allSatisfy(session -> assertThat(errorOfNextWrite(session.connection()))
+                    .as(session.label())
+                    .isEqualTo(session.holds() ? STATE_LOST : 0));
+        } finally {
+            for (Session session : sessions) {
+                session.connection().close();
+            }
+        }
+    }
+
+    private Session open(int node, List<String> script, boolean holds) throws SQLException {
+        Connection connection =
+                cluster.node(node).connect("programs" + node, "&createDatabaseIfNotExist=true&useServerPrepStmts=true");
+        for (String sql : script) {
+            try {
+                execute(connection, sql.replace("#", String.valueOf(node)));
+            } catch (SQLException e) {
+                assertThat(e.getSQLState()).as("%s: %s", sql, e).isEqualTo("45000");
+            }
+        }
+        return new Session(connection, "node " + node + ": " + script, holds);
+    }
+
+    private static void execute(Connection connection, String sql) throws SQLException {
+        if (sql.contains("?")) {
+            try (PreparedStatement statement = connection.prepareStatement(sql)) {
+                statement.setInt(1, 1);
+                statement.execute();
+            }
+        } else {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    private static int errorOfNextWrite(Connection connection) {
+        try {
+            execute(connection, "DELETE FROM plain");
+            return 0;
+        } catch (SQLException e) {
+            return e.getErrorCode() == 0 ? -1 : e.getErrorCode();
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.server.config.Setting;
+import io.shareddb.testing.ExpectedLog;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Two of three nodes are lost for good while clients write: the third says so, is recovered, and gets company again.
+ */
+@ExpectedLog({"was left behind", "goes on for this one without this node"})
+class RecoveryIT {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String ROWS = "SELECT number FROM drill.numbers ORDER BY number";
+
+    /** Inserts until it fails. @return the numbers that were acknowledged */
+    private static List<Integer> write(TestNode node, Runnable afterSome) throws SQLException {
+        List<Integer> acknowledged = new ArrayList<>();
+        try (Connection connection = node.connect("drill");
+                Statement statement = connection.createStatement()) {
+            for (int number = 0; ; number++) {
+                statement.executeUpdate("INSERT INTO numbers VALUES (" + number + ")");
+                acknowledged.add(number);
+                if (number == 200) {
+                    afterSome.run();
+                }
+            }
+        } catch (SQLException e) {
+            return acknowledged;
+        }
+    }
+
+    private static Set<Integer> rows(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            List<String> all = Engines.column(statement, ROWS);
+            assertThat(all).doesNotHaveDuplicates();
+            return all.stream().map(Integer::valueOf).collect(Collectors.toCollection(HashSet::new));
+        }
+    }
+
+    private Launcher.Outcome recover(TestNode survivor, String... more) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of("recover"));
+        arguments.addAll(List.of(more));
+        return Launcher.run(
+                survivor.layout().directory().resolveSibling("."),
+                survivor.environment(),
+                arguments.toArray(String[]::new));
+    }
+
+    @Test
+    void whatIsLeftOfAClusterThatLostItsMajorityGoesOnAndTheLostNodesStayOut() throws Exception {
+        try (TestCluster cluster = TestCluster.builder()
+                .mode(NodeMode.PROCESS)
+                .set(Setting.LEADER_TIMEOUT, "1s")
+                .set(Setting.LEADER_WAIT, "4s")
+                .set(Setting.CLIENT_TLS, "off")
+                .start()) {
+            loseTheMajorityAndRecover(cluster);
+        }
+    }
+
+    private void loseTheMajorityAndRecover(TestCluster cluster) throws Exception {
+        TestNode leader = cluster.leader();
+        TestNode survivor = cluster.follower();
+        List<TestNode> lost =
+                cluster.nodes().stream().filter(node -> node != survivor).toList();
+        try (Connection connection = leader.connect("");
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE DATABASE drill");
+            statement.execute("CREATE TABLE drill.numbers (number INT PRIMARY KEY)");
+        }
+        List<Integer> acknowledged = write(leader, () -> lost.forEach(TestNode::kill));
+        assertThat(acknowledged).hasSizeGreaterThan(200);
+        for (TestNode node : lost) {
+            Files.move(node.layout().directory(), cluster.directory().resolve("lost-" + node.name()));
+        }
+
+        saysWhyItDoesNotServe(survivor);
+        String refused = recover(survivor, "--yes").output();
+        assertThat(refused).contains("is in use by process", "stop that node first");
+        survivor.stop();
+        Launcher.Outcome shown = recover(survivor);
+        assertThat(shown.exitCode()).as(shown.output()).isZero();
+        assertThat(shown.output())
+                .contains("Chosen: " + survivor.name(), "Kept:", "Lost:", "does not answer", "Nothing was changed");
+        Launcher.Outcome done = recover(survivor, "--yes");
+        assertThat(done.exitCode()).as(done.output()).isZero();
+        assertThat(done.output()).contains("Done: [" + survivor.name());
+        String again = recover(survivor).output();
+        assertThat(again).contains("nothing has to be recovered");
+
+        survivor.start();
+        cluster.awaitHealthy();
+        try (Connection connection = survivor.connect("drill");
+                Statement statement = connection.createStatement()) {
+            Set<Integer> kept = rows(connection);
+            // what the two lost nodes acknowledged without it would be the end of it
+            int last = kept.stream().mapToInt(Integer::intValue).max().orElseThrow();
+            assertThat(kept).hasSize(last + 1);
+            assertThat(acknowledged.size() - kept.size())
+                    .as("rows that only the lost nodes had")
+                    .isLessThan(50);
+            statement.executeUpdate("INSERT INTO numbers VALUES (100000)");
+        }
+
+        cluster.startNodes(); // with empty directories at their former ports
+        cluster.awaitHealthy();
+        try (Connection connection = lost.get(0).connect("drill");
+                Statement statement = connection.createStatement()) {
+            statement.executeUpdate("INSERT INTO numbers VALUES (100001)");
+        }
+        cluster.assertEnginesEqual();
+
+        TestNode revenant = cluster.addNode().set(Setting.NODE_NAME, lost.get(0).name());
+        Files.move(
+                cluster.directory().resolve("lost-" + revenant.name()),
+                revenant.layout().directory());
+        revenant.start();
+        revenant.await(
+                "is refused",
+                own -> own.path("state").asText().equals("FAILED")
+                        && own.path("reason").asText().contains("was left behind"));
+        assertThat(revenant.status().path("reason").asText()).contains("empty its data directory");
+        revenant.stop();
+        revenant.start();
+        revenant.await("still knows", own -> own.path("reason").asText().contains("was left behind"));
+    }
+
+    private static void saysWhyItDoesNotServe(TestNode survivor) throws Exception {
+        String eventual = "SELECT /* shareddb: consistency=eventual */ COUNT(*) FROM numbers";
+        try (Connection connection =
+                        Poll.value(() -> "a connection", LIMIT, () -> Optional.of(survivor.connect("drill")));
+                Statement statement = connection.createStatement()) {
+
+            assertThatThrownBy(() -> statement.executeUpdate("INSERT INTO numbers VALUES (-1)"))
+                    .hasMessageContaining("no leader");
+
+            Poll.until("reads are refused", LIMIT, () -> {
+                try {
+                    statement.executeQuery("SELECT COUNT(*) FROM numbers").close();
+                    return false;
+                } catch (SQLException e) {
+                    assertThat(e.getMessage()).contains("no leader for", "STALE_READS");
+                    return true;
+                }
+            });
+            assertThat(Engines.column(statement, eventual)).isNotEmpty();
+        }
+        survivor.await("says why", own -> own.path("reason").asText().contains("1 of 3 voters in sight"));
+    }
+}

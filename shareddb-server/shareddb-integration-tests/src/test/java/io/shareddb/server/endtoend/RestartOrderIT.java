@@ -1,0 +1,86 @@
+package io.shareddb.server.endtoend;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * All operators and engines are killed at once while clients write, and come back in any order or only in part. No
+ * acknowledged row is lost, and all engines hold the same afterwards.
+ */
+@OnFaultCluster
+@Tag(Tags.RANDOM)
+class RestartOrderIT {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final int MAX_PAUSE_MILLIS = 1_000 * Depth.rounds("shareddb.test.pause", 3, 20);
+    private static final List<List<Integer>> ORDERS = List.of(
+            List.of(0, 1, 2), List.of(2, 1, 0), List.of(1, 0, 2), List.of(1, 2, 0), List.of(2, 0, 1), List.of(0, 2, 1));
+
+    private final Random random = new Random(Seed.of(1));
+    private final TestCluster cluster;
+
+    RestartOrderIT(TestCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @Test
+    void nodesThatAreKilledAllAtOnceComeBackInAnyOrder() throws Exception {
+        List<List<Integer>> orders = new ArrayList<>(ORDERS);
+        Collections.shuffle(orders, random);
+        for (int round = 0; round < Depth.rounds("shareddb.restart.orders", 1, orders.size()); round++) {
+            try (RowWriters writers = RowWriters.start(cluster, "order" + round, 3)) {
+                killAllUnderLoad(writers);
+                List<Integer> order = orders.get(round % orders.size());
+                cluster.node(order.get(0)).start();
+                for (int node : order.subList(1, order.size())) {
+                    TimeUnit.MILLISECONDS.sleep(random.nextInt(MAX_PAUSE_MILLIS)); // the pause is part of the fault
+                    cluster.node(node).start();
+                }
+                writers.awaitAcknowledged(10, LIMIT);
+                writers.stopAndVerify();
+            }
+        }
+    }
+
+    /** The former leader is missing first, because its log may be the longest. */
+    @Test
+    void twoOfThreeThatWereKilledGoOnAndTheThirdCatchesUp() throws Exception {
+        for (int round = 0; round < Depth.rounds("shareddb.restart.missing", 2, 3); round++) {
+            try (RowWriters writers = RowWriters.start(cluster, "missing" + round, 3)) {
+                TestNode missing = cluster.node((cluster.leader().index() + round) % 3);
+                killAllUnderLoad(writers);
+                for (TestNode node : cluster.nodes()) {
+                    if (node != missing) {
+                        node.start();
+                    }
+                }
+                cluster.awaitReady();
+                writers.awaitAcknowledged(10, LIMIT);
+                missing.start();
+                writers.stopAndVerify();
+            }
+        }
+    }
+
+    /** Suspends every process first, so that all nodes fail within milliseconds. */
+    private void killAllUnderLoad(RowWriters writers) {
+        writers.awaitAcknowledged(300 + random.nextInt(300), LIMIT);
+        cluster.nodes().stream()
+                .flatMap(node -> Stream.of(node.operatorPid(), node.enginePid()))
+                .toList()
+                .forEach(Processes::stop);
+        cluster.nodes().forEach(TestNode::kill);
+    }
+}

@@ -1,0 +1,123 @@
+package io.shareddb.server.endtoend;
+
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.ColorScheme;
+import io.shareddb.junit.TestCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Takes the screenshots of the documentation from a small shop under load. CONTRIBUTING.md has the command. */
+@OnFeatureCluster
+class Screenshots {
+
+    private static final int CUSTOMERS = 500;
+    /** Long enough for curves. */
+    private static final Duration IN_USE = Duration.ofSeconds(Integer.getInteger("shareddb.screenshots.seconds", 90));
+
+    private static final List<String> NAMES = List.of(
+            "Ada Lindqvist", "Bram de Wit", "Chiara Conti", "Dawit Haile", "Elif Kaya", "Greta Vogel", "Hana Sato");
+    private static final List<String> CITIES = List.of("Utrecht", "Gdańsk", "Lyon", "Porto", "Graz", "Aarhus");
+
+    private static final String QUERY = """
+            SELECT c.city, COUNT(*) AS orders, SUM(o.total) AS revenue
+            FROM shop.orders o JOIN shop.customers c ON c.id = o.customer_id
+            GROUP BY c.city ORDER BY revenue DESC""";
+
+    @Test
+    void everyPageInBothThemesAndOnAPhone(TestCluster cluster) throws Exception {
+
+        Path folder = Files.createDirectories(Path.of(System.getProperty("shareddb.screenshots", "target/screenshots"))
+                .toAbsolutePath());
+        ExecutorService clients =
+                Executors.newFixedThreadPool(2 * cluster.nodes().size());
+        try (Browser browser = Browser.start()) {
+            fill(cluster);
+            for (int client = 0; client < 2 * cluster.nodes().size(); client++) {
+                int node = client % cluster.nodes().size();
+                clients.execute(() -> use(cluster, node));
+            }
+            browser.logIn(Browser.pages(cluster.node(0)));
+            browser.page().waitForTimeout((double) IN_USE.toMillis());
+            for (String view :
+                    Stream.concat(Browser.VIEWS.stream(), Stream.of("login")).toList()) {
+                browser.open(Browser.pages(cluster.node(0)) + view);
+                if (view.equals("query")) {
+                    browser.run(QUERY);
+                    browser.awaitLoaded();
+                }
+                picture(browser, folder, view, "light");
+                browser.theme(ColorScheme.DARK);
+                picture(browser, folder, view, "dark");
+                browser.theme(ColorScheme.LIGHT);
+                browser.resize(Browser.PHONE);
+                picture(browser, folder, view, "phone");
+                browser.resize(Browser.WIDE);
+            }
+        } finally {
+            clients.shutdownNow();
+        }
+    }
+
+    private static void picture(Browser browser, Path folder, String view, String kind) {
+        Path file = folder.resolve(view.replaceAll("\\W+", "-") + "-" + kind + ".png");
+        browser.page().screenshot(new Page.ScreenshotOptions().setPath(file));
+    }
+
+    private static void fill(TestCluster cluster) throws SQLException {
+        try (Connection connection = cluster.node(0).connect("");
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE DATABASE shop");
+            statement.execute("CREATE TABLE shop.customers (id INT UNSIGNED PRIMARY KEY AUTO_INCREMENT,"
+                    + " name VARCHAR(80) NOT NULL, city VARCHAR(40), newsletter BOOLEAN NOT NULL DEFAULT 0,"
+                    + " created_at DATETIME NOT NULL DEFAULT CURRENT_TIMESTAMP, KEY (city))");
+            statement.execute("CREATE TABLE shop.orders (id BIGINT UNSIGNED PRIMARY KEY AUTO_INCREMENT,"
+                    + " customer_id INT UNSIGNED NOT NULL, status ENUM('new','paid','sent') NOT NULL DEFAULT 'new',"
+                    + " total DECIMAL(10,2) NOT NULL, placed_at DATETIME(3) NOT NULL DEFAULT CURRENT_TIMESTAMP(3),"
+                    + " gift_note VARCHAR(200), FOREIGN KEY (customer_id) REFERENCES shop.customers (id))");
+            try (PreparedStatement insert = connection.prepareStatement(
+                    "INSERT INTO shop.customers (name, city, newsletter) VALUES (?, ?, ?)")) {
+                for (int i = 0; i < CUSTOMERS; i++) {
+                    insert.setString(1, NAMES.get(i % NAMES.size()));
+                    insert.setString(2, i % 11 == 0 ? null : CITIES.get(i % CITIES.size()));
+                    insert.setInt(3, i % 3 == 0 ? 1 : 0);
+                    insert.addBatch();
+                }
+                connection.setAutoCommit(false); // or these writes would dwarf the curves
+                insert.executeBatch();
+                connection.commit();
+            }
+        }
+    }
+
+    /** Orders and looks at orders until it is interrupted. */
+    private static void use(TestCluster cluster, int node) {
+        try (Connection connection = cluster.node(node).connect("shop");
+                PreparedStatement order =
+                        connection.prepareStatement("INSERT INTO orders (customer_id, total) VALUES (?, ?)");
+                Statement look = connection.createStatement()) {
+            for (int i = 1; !Thread.interrupted(); i++) {
+                order.setInt(1, 1 + i % CUSTOMERS);
+                order.setInt(2, 5 + i * 7 % 200);
+                order.execute();
+                for (int read = 0; read < 5; read++) {
+                    look.executeQuery("SELECT name, city FROM customers WHERE id = " + (1 + i * 13 % CUSTOMERS))
+                            .close();
+                }
+                LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException("the shop lost its database", e);
+        }
+    }
+}

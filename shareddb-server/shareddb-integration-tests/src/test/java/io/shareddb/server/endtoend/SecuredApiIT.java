@@ -1,0 +1,164 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.server.SharedDbNode;
+import io.shareddb.server.config.Setting;
+import io.shareddb.server.layout.NodeLayout;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node whose management port is set up for other machines, across restarts and a change of the cluster's secret. */
+@Tag(Tags.MARIADB)
+class SecuredApiIT {
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final String[] ROOT = {"Authorization", ApiClient.AUTHORIZATION};
+
+    private final int port = FreePorts.block(4);
+
+    @TempDir
+    Path directory;
+
+    private SharedDbNode start(String secret, String previous) throws IOException {
+        return SharedDbNode.builder()
+                .dataDirectory(directory)
+                .password(TestCluster.DEFAULT_PASSWORD)
+                .ports(port, port + 1, port + 2, port + 3)
+                .set(Setting.CLUSTER_SIZE, "1")
+                .set(Setting.UI_TLS, "on")
+                .set(Setting.METRICS_LOGIN, "true")
+                .set(Setting.CLUSTER_SECRET, secret)
+                .set(Setting.CLUSTER_SECRET_PREVIOUS, previous)
+                .start();
+    }
+
+    @Test
+    void secretsAuditLogAndLogoutsOutliveRestartsAndTheClusterSecret() throws Exception {
+        String[] cookie;
+        try (SharedDbNode node = start("the first secret", "")) {
+            node.awaitReady(LIMIT);
+            assertThat(send("GET", "/metrics", "", "Accept", "*/*").statusCode())
+                    .isEqualTo(401);
+            assertThat(send("GET", "/metrics", "", ROOT).statusCode()).isEqualTo(200);
+            send("PUT", "/v1/secrets/key", "{\"value\":\"kept\"}", ROOT);
+            cookie = logIn();
+            assertThat(send("GET", "/v1/session", "", cookie).statusCode()).isEqualTo(200);
+            send("DELETE", "/v1/session", "", cookie);
+            Poll.until("the logout is stored", LIMIT, () -> value("SELECT COUNT(*) FROM shareddb.logouts")
+                    .equals("1"));
+            Poll.until("the login is audited", LIMIT, () -> send("GET", "/v1/audit", "", ROOT)
+                    .body()
+                    .contains("POST /v1/session"));
+        }
+        try (SharedDbNode node = start("the second secret", "the first secret")) {
+            node.awaitReady(LIMIT);
+            assertThat(send("GET", "/v1/session", "", cookie).statusCode()).isEqualTo(401);
+            Poll.until("everything is encrypted again", LIMIT, () -> send("GET", "/v1/events", "", ROOT)
+                    .body()
+                    .contains("encrypted with the present CLUSTER_SECRET"));
+        }
+        try (SharedDbNode node = start("the second secret", "")) {
+            node.awaitReady(LIMIT);
+            assertThat(send("GET", "/v1/secrets/key", "", ROOT).body()).contains("kept");
+            assertThat(send("POST", "/v1/audit/verify", "", ROOT).statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void probesAndHealthTellWhenNobodyCanLogIn() throws Exception {
+        try (SharedDbNode node = start("the first secret", "")) {
+            node.awaitReady(LIMIT);
+            String[] local = {
+                "Authorization",
+                "Bearer "
+                        + Files.readString(new NodeLayout(directory).apiToken()).strip()
+            };
+            String accounts = value("SELECT GROUP_CONCAT('root@', QUOTE(Host)) FROM mysql.user WHERE User = 'root'");
+            send("POST", "/v1/query", "{\"write\":true,\"sql\":\"DROP USER " + accounts + "\"}", local);
+
+            Poll.until(
+                    "it is not ready",
+                    LIMIT,
+                    () -> send("GET", "/readyz", "", local).statusCode() == 503);
+            assertThat(send("GET", "/livez", "", local).statusCode()).isEqualTo(200);
+            assertThat(send("GET", "/v1/cluster", "", local).body()).contains("\"level\":\"error\"", "reset-password");
+        }
+    }
+
+    private String[] logIn() throws Exception {
+        List<String> cookies = send(
+                        "POST",
+                        "/v1/session",
+                        "{\"user\":\"root\",\"password\":\"" + TestCluster.DEFAULT_PASSWORD + "\"}",
+                        "Accept",
+                        "*/*")
+                .headers()
+                .allValues("Set-Cookie");
+        assertThat(cookies).hasSize(2).allSatisfy(cookie -> assertThat(cookie).containsIgnoringCase("; Secure"));
+        return new String[] {
+            "Cookie",
+            cookies.stream().map(cookie -> cookie.replaceFirst(";.*", "")).collect(Collectors.joining("; "))
+        };
+    }
+
+    private String value(String sql) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(
+                        "jdbc:mysql://127.0.0.1:" + port + ExternalServer.OPTIONS,
+                        "root",
+                        TestCluster.DEFAULT_PASSWORD);
+                Statement statement = connection.createStatement()) {
+            return Engines.column(statement, sql).get(0);
+        }
+    }
+
+    private HttpResponse<String> send(String method, String path, String body, String... headers) throws Exception {
+        return ApiContract.send(
+                client(),
+                HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + (port + 1) + path))
+                        .timeout(LIMIT)
+                        .header("Content-Type", "application/json")
+                        .headers(headers)
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
+                        .build());
+    }
+
+    /** Trusts the node's own certificate alone. */
+    private HttpClient client() throws Exception {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        try (InputStream in = Files.newInputStream(new NodeLayout(directory).clientCertificate())) {
+            store.setCertificateEntry(
+                    "node", CertificateFactory.getInstance("X.509").generateCertificate(in));
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return HttpClient.newBuilder().sslContext(context).build();
+    }
+}

@@ -1,0 +1,219 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.server.launcher.terminal.ExitCodes;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Changes engines behind their operators' backs, and has the self-check find and repair that while clients write. */
+record SelfCheckScenario(TestCluster cluster) {
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+
+    void run() throws Exception {
+        fill();
+        int leader = cluster.leader().index();
+        try (RowWriters writers = RowWriters.start(cluster, "checked", 2)) {
+            writers.awaitAcknowledged(20, LIMIT);
+            JsonNode clean = check(false);
+            assertThat(clean.path("outcome").asText()).as("%s", clean).isEqualTo("equal");
+            threeOpinionsAreNotRepaired();
+            differencesAreShownDownToTheRow(leader);
+            writers.stop();
+        }
+        JsonNode repaired = check(true);
+        assertThat(repaired.path("outcome").asText()).as("%s", repaired).isEqualTo("repaired");
+        assertThat(repaired.path("repaired")).extracting(JsonNode::asText).containsExactly("node" + (leader + 1));
+        assertThat(cluster.leader().index()).isNotEqualTo(leader);
+        Poll.until("the warning is gone", LIMIT, () -> !health().contains("self-check"));
+        assertThat(api().send("POST", "/v1/check/steps", "{}").status()).isEqualTo(403);
+        schemaChangeInARoutineIsChecked();
+        scheduleStartsACheck();
+    }
+
+    private void fill() throws SQLException {
+        try (Connection connection = cluster.leader().connect("");
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE DATABASE checked");
+            statement.execute("USE checked");
+            statement.execute("CREATE TABLE goods (name VARCHAR(9), id INT PRIMARY KEY, weight FLOAT, photo BLOB)");
+            statement.execute("INSERT INTO goods WITH RECURSIVE n AS (SELECT 0 i UNION ALL SELECT i + 1 FROM n"
+                    + " WHERE i < 79) SELECT '', a.i * 80 + b.i, 1, X'00FF' FROM n a, n b");
+            statement.execute("CREATE TABLE `no key` (v INT)");
+            statement.execute("INSERT INTO `no key` VALUES (1)");
+            statement.execute("CREATE TABLE plain (id INT PRIMARY KEY, v INT) ENGINE=MyISAM");
+            statement.execute("INSERT INTO plain VALUES (1, 0)");
+            statement.execute("CREATE TABLE shape (id INT PRIMARY KEY, v INT)");
+            statement.execute("CREATE TABLE tally (id INT PRIMARY KEY AUTO_INCREMENT)");
+            statement.execute("CREATE TABLE tied (id INT PRIMARY KEY,"
+                    + " CONSTRAINT tie FOREIGN KEY (id) REFERENCES shape (id) ON DELETE CASCADE)");
+        }
+        cluster.awaitHealthy();
+    }
+
+    private void threeOpinionsAreNotRepaired() throws Exception {
+        for (TestNode node : cluster.nodes()) {
+            tamper(node.index(), "UPDATE plain SET v = " + node.index());
+        }
+        JsonNode report = check(true);
+        assertThat(report.path("summary").asText()).contains("Not repaired");
+        assertThat(report.path("repaired")).isEmpty();
+        for (TestNode node : cluster.nodes()) {
+            tamper(node.index(), "UPDATE plain SET v = 0");
+        }
+    }
+
+    private void differencesAreShownDownToTheRow(int node) throws Exception {
+        tamper(
+                node,
+                "UPDATE goods SET name = NULL WHERE id = 1",
+                "DELETE FROM goods WHERE id = 2",
+                "UPDATE goods SET weight = 1.0000001 WHERE id = 3",
+                "INSERT INTO `no key` VALUES (1), (1)",
+                "CREATE INDEX extra ON shape (v)",
+                "ALTER TABLE tally MODIFY id INT NOT NULL",
+                "ALTER TABLE tied DROP FOREIGN KEY tie",
+                "ALTER TABLE tied ADD CONSTRAINT tie FOREIGN KEY (id) REFERENCES shape (id)",
+                "CREATE TABLE stray (id INT PRIMARY KEY)");
+        Launcher.Outcome printed = Launcher.run(cluster.follower(), "check", "--wait");
+        assertThat(printed.exitCode()).as(printed.output()).isEqualTo(ExitCodes.CHECK_FAILED);
+        assertThat(printed.output()).contains("Differences in 6 objects on node" + (node + 1) + ".", "name=null");
+
+        JsonNode found = api().get("/v1/check").json().path("differences");
+        assertThat(found)
+                .extracting(one ->
+                        one.path("name").asText() + ": " + one.path("aspect").asText())
+                .containsExactly(
+                        "checked.goods: rows",
+                        "checked.no key: rows",
+                        "checked.shape: definition",
+                        "checked.stray: existence",
+                        "checked.tally: definition",
+                        "checked.tied: definition");
+        assertThat(found.at("/0/rows"))
+                .extracting(row -> row.at("/key/id").asInt())
+                .containsExactly(1, 2, 3);
+        assertThat(found.at("/0/rows/0/versions/" + node + "/values")).hasToString("{\"name\":null}");
+        assertThat(found.at("/0/rows/1/versions/" + node + "/count")).hasToString("0");
+        assertThat(found.at("/1/rows/0/versions/" + node + "/count")).hasToString("3");
+        Poll.until("the health warns", LIMIT, () -> health().contains("self-check"));
+    }
+
+    private void scheduleStartsACheck() throws Exception {
+        assertThat(api().send("PATCH", "/v1/config", "{'CHECK_INTERVAL':'soon'}")
+                        .status())
+                .isEqualTo(400);
+        assertThat(api().send("PATCH", "/v1/config", "{'CHECK_INTERVAL':'1s'}").status())
+                .isEqualTo(200);
+        Poll.until(
+                "a check has run by itself",
+                LIMIT,
+                () -> api().get("/v1/check").json().path("outcome").asText().equals("equal"));
+        assertThat(api().send("PATCH", "/v1/config", "{'CHECK_INTERVAL':null,'CHECK_DDL_DELAY':null}")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    /** The leader divides more exactly than the followers, and no proxy sees it. Another node has to report it. */
+    private void schemaChangeInARoutineIsChecked() throws Exception {
+        awaitAllHealthy();
+        TestNode former = cluster.leader();
+        assertThat(api().send("PATCH", "/v1/config", "{'CHECK_DDL_DELAY':'off'}")
+                        .status())
+                .isEqualTo(200);
+        execute(
+                "CREATE TABLE a (id INT PRIMARY KEY)",
+                "CREATE TABLE b LIKE a",
+                "INSERT INTO a VALUES (1)",
+                "INSERT INTO b VALUES (1)");
+        try (Connection direct = former.connectEngine(); // as in an adopted database: nothing rewrites it
+                Statement statement = direct.createStatement()) {
+            statement.execute("USE checked");
+            statement.execute("""
+                    CREATE PROCEDURE migrate() BEGIN
+                      SET div_precision_increment = 12;
+                      ALTER TABLE a ADD third VARCHAR(40) DEFAULT (id / 3);
+                      ALTER TABLE b ADD third VARCHAR(40) AS (id / 3) STORED;
+                      RENAME TABLE b TO c;
+                    END""");
+        }
+        execute("CALL migrate()");
+        cluster.switchover();
+        awaitAllHealthy();
+        assertThat(api().send("PATCH", "/v1/config", "{'CHECK_DDL_DELAY':'1s'}").status())
+                .isEqualTo(200);
+        Poll.until("the health warns", LIMIT, () -> health().contains("self-check"));
+        JsonNode report = api().get("/v1/check").json();
+        assertThat(report.path("differences"))
+                .extracting(one -> one.path("name").asText())
+                .containsExactly("checked.a", "checked.c");
+        assertThat(report.path("summary").asText()).contains(former.name());
+        execute("DROP TABLE a, c");
+    }
+
+    private void execute(String... statements) throws SQLException {
+        try (Connection connection = cluster.leader().connect("checked");
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    /** Executes statements in the database {@code checked} of one engine, without logging them. */
+    void tamper(int node, String... statements) throws Exception {
+        try (Connection connection = cluster.node(node).connectEngine();
+                Statement statement = connection.createStatement()) {
+            boolean locked = EngineUnderTest.isMySql()
+                    && Engines.column(statement, "SELECT @@super_read_only").contains("1");
+            if (locked) {
+                statement.execute("SET GLOBAL super_read_only = 0");
+            }
+            statement.execute("SET sql_log_bin = 0");
+            statement.execute("USE checked");
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+            if (locked) {
+                statement.execute("SET GLOBAL super_read_only = 1");
+            }
+        }
+    }
+
+    private void awaitAllHealthy() {
+        Poll.until(
+                "the leader knows that all are healthy",
+                LIMIT,
+                () -> api().send("POST", "/v1/check?dryRun=true", "{}").text().contains("3 nodes"));
+    }
+
+    /** Runs a self-check and returns its report. */
+    JsonNode check(boolean repair) throws Exception {
+        awaitAllHealthy();
+        ApiClient.Answer started = api().send("POST", "/v1/check", "{'repair':" + repair + "}");
+        assertThat(started.status()).as(started.text()).isEqualTo(202);
+        String path = "/v1/operations/" + started.json().at("/operation/id").asText();
+        JsonNode ended = Poll.value(() -> "the check ends; " + cluster.describe(), LIMIT, () -> Optional.of(
+                        api().get(path).json())
+                .filter(operation -> operation.hasNonNull("endedAt")));
+        assertThat(ended.path("state").asText()).as("%s", ended).isEqualTo("done");
+        return api().get("/v1/check").json();
+    }
+
+    private String health() throws Exception {
+        return api().get("/v1/cluster").json().at("/health/sentence").asText();
+    }
+
+    private ApiClient api() {
+        return new ApiClient(cluster.node(0).uiPort());
+    }
+}

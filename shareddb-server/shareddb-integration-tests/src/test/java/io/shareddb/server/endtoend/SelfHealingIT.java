@@ -1,0 +1,224 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.junit.internal.Trees;
+import io.shareddb.testing.ExpectedLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Nodes whose files are damaged or lost, or that were away for too long, recover without an administrator. */
+@OnFaultCluster
+class SelfHealingIT {
+    private static final Duration HEALED = Duration.ofSeconds(90);
+    private static final int WRITERS = 3;
+
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void start(TestCluster shared) {
+        cluster = shared;
+    }
+
+    private interface Harm {
+        void to(int node) throws IOException;
+    }
+
+    /** Kills the nodes, harms their files, and starts them again. */
+    private static void harm(Harm harm, int... nodes) throws IOException {
+        for (int node : nodes) {
+            cluster.node(node).kill();
+        }
+        for (int node : nodes) {
+            harm.to(node);
+        }
+        cluster.startNodes();
+    }
+
+    private static String id(int node) {
+        return cluster.node(node).status().path("memberId").asText();
+    }
+
+    private static String reason(int node) {
+        return cluster.node(node).reason();
+    }
+
+    private static boolean serves(int node) {
+        String state = cluster.node(node).state();
+        return state.equals("FOLLOWING") || state.equals("LEADING");
+    }
+
+    private static void awaitAnotherId(int node, String former) {
+        Poll.until(
+                () -> "it serves under another id; " + cluster.describe(),
+                HEALED,
+                () -> !id(node).equals(former)
+                        && serves(node)
+                        && cluster.node(node).status().path("votes").asBoolean());
+        Poll.until(
+                "the former log is deleted",
+                HEALED,
+                () -> !Files.exists(cluster.node(node).layout().former()));
+    }
+
+    /** Nothing that was acknowledged is missing, and all engines hold the same. */
+    private static void check(RowWriters writers) throws Exception {
+        writers.awaitAcknowledged(50, HEALED);
+        writers.stopAndVerify();
+    }
+
+    @Test
+    @ExpectedLog("is damaged at offset")
+    void nodeWhoseLogIsDamagedBeginsAnewUnderAnotherId() throws Exception {
+        RowWriters writers = RowWriters.start(cluster, "damaged", WRITERS);
+        try (writers) {
+            writers.awaitAcknowledged(100, HEALED);
+            int node = cluster.follower().index();
+            String former = id(node);
+            harm(harmed -> DamagedFiles.flipInLog(cluster.node(harmed).layout()), node);
+            awaitAnotherId(node, former);
+            check(writers);
+        }
+    }
+
+    @Test
+    @ExpectedLog("file 'term' is missing")
+    void leaderWhoseLogIsGoneBeginsAnewUnderAnotherId() throws Exception {
+        RowWriters writers = RowWriters.start(cluster, "gone", WRITERS);
+        try (writers) {
+            writers.awaitAcknowledged(100, HEALED);
+            int node = cluster.leader().index();
+            String former = id(node);
+            harm(harmed -> Trees.delete(cluster.node(harmed).layout().log()), node);
+            awaitAnotherId(node, former);
+            check(writers);
+        }
+    }
+
+    @Test
+    @ExpectedLog("is damaged at offset")
+    void majorityWhoseLogsAreDamagedWaitsAndGoesOnWhenTheFilesAreBack() throws Exception {
+        RowWriters writers = RowWriters.start(cluster, "majority", WRITERS);
+        try (writers) {
+            writers.awaitAcknowledged(100, HEALED);
+            writers.stop();
+            cluster.awaitHealthy();
+            int[] nodes = {cluster.leader().index(), cluster.follower().index()};
+            Path[] damaged = new Path[cluster.nodes().size()];
+            List<String> former = new ArrayList<>(List.of(id(nodes[0]), id(nodes[1])));
+            harm(
+                    node -> {
+                        List<Path> segments =
+                                DamagedFiles.segments(cluster.node(node).layout());
+                        Path newest = segments.get(segments.size() - 1);
+                        Files.copy(newest, saved(newest), StandardCopyOption.REPLACE_EXISTING);
+                        damaged[node] =
+                                DamagedFiles.flipInLog(cluster.node(node).layout());
+                    },
+                    nodes);
+            for (int node : nodes) {
+                Poll.until(() -> "it says what is wrong; " + cluster.describe(), HEALED, () -> {
+                    String reason = reason(node);
+                    return cluster.node(node).state().equals("FAILED")
+                            && reason.contains(damaged[node] + " is damaged at offset ")
+                            && reason.contains("waits for a leader");
+                });
+            }
+            assertThat(List.of(id(nodes[0]), id(nodes[1]))).isEqualTo(former);
+            for (TestNode node : cluster.nodes()) {
+                assertThat(node.httpStatus("/primary")).isNotEqualTo(200);
+            }
+            for (int node : nodes) {
+                Path file = damaged[node];
+                Files.copy(saved(file), file, StandardCopyOption.REPLACE_EXISTING);
+                Processes.kill(cluster.node(node).operatorPid());
+            }
+            for (int i = 0; i < nodes.length; i++) {
+                awaitAnotherId(nodes[i], former.get(i)); // their damage was noted: one after the other
+            }
+            writers.stopAndVerify();
+        }
+    }
+
+    private static Path saved(Path segment) {
+        return segment.resolveSibling(segment.getFileName() + ".saved");
+    }
+
+    @Test
+    @ExpectedLog("the engine does not start")
+    void engineWhoseFilesAreDamagedIsFilledAgain() throws Exception {
+        RowWriters writers = RowWriters.start(cluster, "engine", WRITERS);
+        try (writers) {
+            writers.awaitAcknowledged(100, HEALED);
+            int node = cluster.follower().index();
+            String former = id(node);
+            Path log = cluster.node(node).layout().operatorLog();
+            int logged = Files.readString(log).length();
+            harm(harmed -> DamagedFiles.cutEngine(cluster.node(harmed).layout()), node);
+            Poll.until(() -> "it says so; " + cluster.describe(), HEALED, () -> reason(node)
+                    .contains("the engine does not start"));
+            Poll.until(() -> "it follows again; " + cluster.describe(), HEALED, () -> serves(node));
+            assertThat(id(node)).isEqualTo(former);
+            assertThat(Files.readString(log).substring(logged)).contains("loaded: form=FILES");
+            check(writers);
+        }
+    }
+
+    @Test
+    void nodeThatWasAwayForTooLongBeginsAnew() throws Exception {
+        TestNode leader = cluster.leader();
+        TestNode away = cluster.follower();
+        String former = id(away.index());
+        long operator = away.operatorPid();
+        Processes.stop(operator);
+        List<Path> held = DamagedFiles.segments(away.layout());
+        Path lastHeld = held.get(held.size() - 1).getFileName(); // names are padded indexes of first entries
+        try (Connection connection = leader.connect("");
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE DATABASE IF NOT EXISTS load_test");
+            statement.execute("CREATE TABLE load_test.large (id INT PRIMARY KEY, v LONGBLOB)");
+            write(connection, 1_500);
+            for (TestNode node : cluster.nodes()) {
+                Poll.until(
+                        () -> "old segments are deleted; " + cluster.describe(),
+                        HEALED,
+                        () -> node == away
+                                || DamagedFiles.segments(node.layout())
+                                                .get(0)
+                                                .getFileName()
+                                                .compareTo(lastHeld)
+                                        > 0);
+            }
+        } finally {
+            Processes.resume(operator);
+        }
+        awaitAnotherId(away.index(), former);
+        cluster.assertEnginesEqual();
+        leader.execute("DROP TABLE load_test.large"); // later tests copy the engine
+    }
+
+    private static void write(Connection connection, int rows) throws SQLException {
+        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO load_test.large VALUES (?, ?)")) {
+            for (int id = 0; id < rows; id++) {
+                insert.setInt(1, id);
+                insert.setBytes(2, RandomBytes.of(15_000 + id));
+                insert.executeUpdate();
+            }
+        }
+    }
+}

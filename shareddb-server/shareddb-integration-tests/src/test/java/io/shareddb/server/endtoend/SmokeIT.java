@@ -1,0 +1,507 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.junit.internal.Trees;
+import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.server.launcher.terminal.ExitCodes;
+import io.shareddb.testing.ExpectedLog;
+import io.shareddb.testing.Tags;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * One test per capability, on one cluster of {@code ./shareddb up}. Other classes test each capability in depth. Tests
+ * that restart nodes run last, so that the others use warm operators. Each test can also run alone.
+ */
+@Tag(Tags.SMOKE)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class SmokeIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final int FAULTS = Order.DEFAULT + 1;
+
+    @TempDir
+    static Path directory;
+
+    private static TestCluster cluster;
+    private static UpProcess up;
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster =
+                TestCluster.builder().directory(directory.resolve("a cluster")).build(); // paths may have spaces
+        up = new UpProcess(cluster);
+        for (TestNode node : cluster.nodes()) { // applications connect during a start, which must log no error
+            Poll.until(() -> node + " accepts a connection:\n" + up.output(), LIMIT, () -> {
+                assertThat(Processes.alive(up.pid()))
+                        .as("up runs:\n%s", up.output())
+                        .isTrue();
+                new Socket(InetAddress.getLoopbackAddress(), node.mysqlPort()).close();
+                return true;
+            });
+            Poll.until(node + " accepts a login", LIMIT, () -> query(node, "SELECT 1")
+                    .equals(List.of("1")));
+        }
+        up.awaitReady();
+    }
+
+    @AfterAll
+    static void stop() {
+        try {
+            up.close();
+        } finally {
+            cluster.close();
+        }
+    }
+
+    @AfterEach
+    void enginesAreEqual() {
+        try {
+            if (Processes.alive(up.pid())) {
+                cluster.assertEnginesEqual();
+            }
+        } finally {
+            cluster.forwardLogs();
+        }
+    }
+
+    @Test
+    void upAndStatusDescribeTheCluster() throws Exception {
+        assertThat(up.output())
+                .contains("Ready after", "node1", "node2", "node3", "LEADING", "FOLLOWING", "mariadb -h 127.0.0.1 -P ")
+                .doesNotContain(cluster.password());
+        assertThat(PosixFilePermissions.toString(
+                        Files.getPosixFilePermissions(cluster.directory().resolve("password"))))
+                .isEqualTo("rw-------");
+
+        assertThat(command("status"))
+                .contains("LEADING", "FOLLOWING", "127.0.0.1:" + cluster.node(0).mysqlPort());
+        JsonNode nodes = JsonMapper.builder()
+                .build()
+                .readTree(command("status", "-o", "json"))
+                .path("nodes");
+        assertThat(nodes).hasSize(3).allSatisfy(node -> {
+            assertThat(node.at("/engine/product").asText()).isEqualTo(EngineUnderTest.isMySql() ? "MySQL" : "MariaDB");
+            assertThat(node.path("operatorPid").asLong()).isPositive();
+        });
+    }
+
+    @Test
+    void secondUpIsRefusedOnTheSameDirectoryOrPorts() throws Exception {
+        Launcher.Outcome sameDirectory =
+                Launcher.run(directory, up.arguments(cluster.directory()).toArray(String[]::new));
+        assertThat(sameDirectory.exitCode()).isEqualTo(ExitCodes.CANNOT_START);
+        assertThat(sameDirectory.output()).contains(cluster.directory() + " is in use by process " + up.pid());
+
+        Launcher.Outcome samePorts =
+                Launcher.run(directory, up.arguments(directory.resolve("other")).toArray(String[]::new));
+        assertThat(samePorts.exitCode()).isEqualTo(ExitCodes.CANNOT_START);
+        assertThat(samePorts.output())
+                .contains("--mysql-port: " + cluster.node(0).mysqlPort() + " for node1 is in use");
+    }
+
+    @Test
+    void rowsWrittenThroughAnyNodeAreReadThroughEveryNode() throws Exception {
+        createTable("anywhere");
+        for (TestNode node : cluster.nodes()) {
+            node.execute("INSERT INTO anywhere.t (id) VALUES (" + node.index() + ")");
+        }
+        cluster.awaitHealthy();
+        for (TestNode node : cluster.nodes()) {
+            assertThat(query(node, "SELECT id FROM anywhere.t ORDER BY id")).containsExactly("0", "1", "2");
+        }
+    }
+
+    /** A read lock holds the follower's applier back, so a local read without a wait would miss the rows. */
+    @Test
+    void readsOnALaggingFollowerSeeWhatTheirConsistencyPromises() throws Exception {
+        createTable("lagging");
+        TestNode follower = cluster.follower();
+        String count = "SELECT /* shareddb: consistency=%s */ COUNT(*) FROM lagging.t";
+        try (Connection engine = follower.connectEngine();
+                Statement lock = engine.createStatement();
+                Connection first = follower.connect("lagging");
+                Statement writer = first.createStatement();
+                Connection second = follower.connect("lagging");
+                Statement reader = second.createStatement()) {
+            lock.execute("LOCK TABLES lagging.t READ");
+
+            cluster.leader().execute("INSERT INTO lagging.t (id) VALUES (1)");
+            assertThat(Engines.column(reader, count.formatted("strong")))
+                    .as("a write through another node")
+                    .containsExactly("1");
+
+            writer.execute("INSERT INTO t (id) VALUES (2)");
+            assertThat(Engines.column(writer, count.formatted("session")))
+                    .as("the session's own write")
+                    .containsExactly("2");
+            assertThat(Engines.column(reader, "SELECT COUNT(*) FROM t"))
+                    .as("a write through the same node")
+                    .containsExactly("2");
+
+            assertThat(Engines.column(reader, count.formatted("eventual")))
+                    .as("the follower's own engine")
+                    .containsExactly("0");
+        }
+    }
+
+    @Test
+    void transactionsCommitAndRollBackWithPreparedStatements() throws Exception {
+        createTable("bank");
+        try (Connection connection = cluster.follower().connect("bank", "&useServerPrepStmts=true");
+                PreparedStatement insert = connection.prepareStatement("INSERT INTO t (id) VALUES (?)")) {
+            connection.setAutoCommit(false);
+            insert.setInt(1, 1);
+            insert.execute();
+            connection.rollback();
+            insert.setInt(1, 2);
+            insert.execute();
+            assertThat(query(cluster.leader(), "SELECT id FROM bank.t")).isEmpty();
+            connection.commit();
+        }
+        assertThat(query(cluster.leader(), "SELECT id FROM bank.t")).containsExactly("2");
+    }
+
+    @Test
+    void nondeterministicStatementsGiveEveryEngineTheSameRows() throws Exception {
+        createTable("chance");
+        cluster.follower().execute("INSERT INTO chance.t VALUES (1, UUID()), (2, RAND()), (3, SYSDATE(6))");
+        String alter = "ALTER TABLE chance.t ADD u CHAR(36) DEFAULT (UUID())";
+        if (EngineUnderTest.isMySql()) {
+            assertThatThrownBy(() -> cluster.follower().execute(alter)).hasMessageContaining("unsafe");
+        } else {
+            cluster.follower().execute(alter);
+            assertThat(query(cluster.leader(), "SELECT DISTINCT u FROM chance.t"))
+                    .hasSize(3);
+        }
+        cluster.assertEnginesEqual();
+    }
+
+    @Test
+    void anAccountLogsInWithTlsOnEveryNodeAndHasOnlyItsPrivileges() throws Exception {
+        createTable("guarded");
+        cluster.leader()
+                .execute("CREATE USER app IDENTIFIED BY 'secret' REQUIRE SSL", "GRANT SELECT ON guarded.* TO app");
+        cluster.awaitHealthy();
+        for (TestNode node : cluster.nodes()) {
+            String url =
+                    "jdbc:mysql://127.0.0.1:" + node.mysqlPort() + "/guarded?allowPublicKeyRetrieval=true&sslMode=";
+            try (Connection connection = DriverManager.getConnection(url + "REQUIRED", "app", "secret");
+                    Statement statement = connection.createStatement()) {
+                assertThat(Engines.column(statement, "SELECT COUNT(*) FROM t")).containsExactly("0");
+                assertThatThrownBy(() -> statement.execute("DELETE FROM t")).hasMessageContaining("command denied");
+            }
+            assertThatThrownBy(() -> DriverManager.getConnection(url + "REQUIRED", "app", "wrong"))
+                    .hasMessageContaining("Access denied");
+            assertThatThrownBy(() -> DriverManager.getConnection(url + "DISABLED", "app", "secret"))
+                    .hasMessageContaining("Access denied");
+        }
+    }
+
+    @Test
+    void theApiServesDataSecretsMetricsAndTheWebUi() throws Exception {
+        createTable("web");
+        ApiClient api = new ApiClient(cluster.follower().uiPort());
+        assertThat(api.send("POST", "/v1/databases/web/tables/t/rows", "{'values': {'id': 7}}")
+                        .status())
+                .isEqualTo(201);
+        assertThat(api.query("{'sql': 'SELECT id FROM web.t'}").json().path("rows"))
+                .hasToString("[[7]]");
+
+        assertThat(api.send("PUT", "/v1/secrets/key", "{'value': 'hidden'}").status())
+                .isBetween(200, 201);
+        String token = api.send("POST", "/v1/tokens", "{'name': 'app', 'scope': 'secrets'}")
+                .json()
+                .path("token")
+                .asText();
+        assertThat(api.getAs("Bearer " + token, "/v1/secrets/key").text()).contains("hidden");
+        assertThat(api.getAs("Bearer " + token, "/v1/cluster").status()).isEqualTo(403);
+        assertThat(api.getAs("Bearer wrong", "/v1/secrets/key").status()).isEqualTo(401);
+        Poll.until("the audit log has the change", LIMIT, () -> api.get("/v1/audit")
+                .text()
+                .contains("PUT /v1/secrets/key"));
+
+        assertThat(cluster.leader().send("GET", "/metrics", "").body()).contains("shareddb_", "jvm_");
+        assertThat(cluster.leader().send("GET", "/", "").body()).contains("<script");
+        assertThat(cluster.leader().httpStatus("/vendor/uPlot.esm.js")).isEqualTo(200);
+    }
+
+    @Test
+    void aBackupLoadsWithTheEnginesOwnClient() throws Exception {
+        List<String> expected = createShop("saved");
+        BackupClient backups = new BackupClient(cluster.follower().uiPort());
+        byte[] file = backups.download(BackupClient.path(backups.run("/v1/backups", "")) + "/file", 0);
+        Path sql = Files.write(
+                directory.resolve("backup.sql"), new GZIPInputStream(new ByteArrayInputStream(file)).readAllBytes());
+        cluster.leader().execute("DROP DATABASE saved");
+
+        ClientProgram.Outcome loaded =
+                ClientProgram.run(cluster, cluster.follower().index(), sql);
+
+        assertThat(loaded.exitCode()).as(loaded.output()).isZero();
+        assertThat(state("saved")).containsExactlyElementsOf(expected);
+    }
+
+    @Test
+    void aDroppedDatabaseIsRestoredToAPointAfterItsBackup() throws Exception {
+        createShop("restored");
+        BackupClient backups = new BackupClient(cluster.follower().uiPort());
+        backups.run("/v1/backups", "");
+        cluster.leader().execute("INSERT INTO restored.t VALUES (3, 'after the backup')");
+        String seq = seq();
+        List<String> expected = state("restored");
+        cluster.leader().execute("DELETE FROM restored.t", "DROP DATABASE restored");
+
+        backups.rollBack(seq, "restored");
+
+        assertThat(state("restored")).containsExactlyElementsOf(expected);
+    }
+
+    @Test
+    void aCommitIsFoundByItsTokenAndUndone() throws Exception {
+        List<String> before = createShop("undone");
+        String token;
+        try (Connection connection = cluster.follower().connect("undone");
+                Statement statement = connection.createStatement()) {
+            statement.execute("BEGIN");
+            statement.execute("UPDATE t SET v = 'mistake'");
+            token = CutCommits.token(statement);
+            statement.execute("COMMIT");
+        }
+        CutCommits.Told told = CutCommits.bySql(cluster, cluster.leader().index(), token);
+        assertThat(told.outcome()).isEqualTo("committed");
+
+        ApiClient.Answer undone = new ApiClient(cluster.leader().uiPort())
+                .send("POST", "/v1/transactions/" + told.seq() + "/revert", "{}");
+
+        assertThat(undone.status()).as(undone.text()).isEqualTo(200);
+        assertThat(state("undone")).containsExactlyElementsOf(before);
+    }
+
+    @Test
+    void changesReachTheChangeStreamAndABinlogReader() throws Exception {
+        createTable("streamed");
+        cluster.leader().execute("INSERT INTO streamed.t VALUES (4711, 'new')");
+        cluster.awaitHealthy();
+
+        assertThat(new ApiClient(cluster.follower().uiPort())
+                        .get("/v1/changes?tables=streamed.t&from=" + seq())
+                        .text())
+                .contains("\"after\":{\"id\":4711,\"v\":\"new\"}");
+        assertThat(new BinlogReader(cluster.follower().mysqlPort(), "root")
+                        .at("", 4)
+                        .read())
+                .endsWith("streamed.t", "row 4711");
+    }
+
+    @Test
+    @Order(FAULTS)
+    void theSelfCheckFindsAndRepairsAPlantedRow() throws Exception {
+        createTable("checked");
+        TestNode follower = cluster.follower();
+        SelfCheckScenario scenario = new SelfCheckScenario(cluster);
+        scenario.tamper(follower.index(), "INSERT INTO t VALUES (1, 'planted')");
+
+        JsonNode report = scenario.check(true);
+
+        assertThat(report.path("outcome").asText()).as("%s", report).isEqualTo("repaired");
+        assertThat(report.path("repaired")).extracting(JsonNode::asText).containsExactly(follower.name());
+    }
+
+    @Test
+    @Order(FAULTS)
+    void aCommitIsNotAcknowledgedWithoutAQuorum() throws Exception {
+        createTable("quorum");
+        TestNode leader = cluster.leader();
+        List<Long> followers = cluster.nodes().stream()
+                .filter(node -> node != leader)
+                .map(TestNode::operatorPid)
+                .toList();
+        try (Connection connection = leader.connect("quorum");
+                Statement statement = connection.createStatement()) {
+            statement.execute("INSERT INTO t (id) VALUES (1)");
+            FutureTask<Integer> insert =
+                    new FutureTask<>(() -> statement.executeUpdate("INSERT INTO t (id) VALUES (2)"));
+            followers.forEach(Processes::stop);
+            try {
+                new Thread(insert, "insert").start();
+                assertThatThrownBy(() -> insert.get(2, TimeUnit.SECONDS), "the commit waits for a follower")
+                        .isInstanceOf(TimeoutException.class);
+            } finally {
+                followers.forEach(Processes::resume);
+            }
+            assertThat(insert).succeedsWithin(LIMIT).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @Order(FAULTS)
+    void aSwitchoverRefusesNoWrite() throws Exception {
+        try (RowWriters writers = RowWriters.start(cluster, "switchover", 3)) {
+            writers.awaitAcknowledged(100, LIMIT);
+            TestNode successor = cluster.follower();
+
+            assertThat(command("switchover", successor.name())).contains(successor.name() + " leads");
+
+            writers.awaitAcknowledged(100, LIMIT);
+            writers.stopAndVerify();
+            assertThat(cluster.leader()).isSameAs(successor);
+            assertThat(writers.refusals()).as("%s", writers).isZero();
+        }
+    }
+
+    @Test
+    @Order(FAULTS)
+    void aKilledLeaderLosesNoAcknowledgedWriteAndIsRestarted() throws Exception {
+        TestNode leader = cluster.leader();
+        try (RowWriters writers = RowWriters.start(cluster, "failover", 6)) {
+            writers.awaitAcknowledged(200, LIMIT);
+            long engine = leader.enginePid();
+
+            Processes.kill(leader.operatorPid());
+            Processes.kill(engine);
+
+            writers.awaitWriteAfter(System.nanoTime(), LIMIT);
+            writers.awaitAcknowledged(200, LIMIT);
+            writers.stopAndVerify();
+        }
+        assertThat(up.output())
+                .contains(leader + ": operator ended (killed by signal 9)", leader + ": operator started again");
+    }
+
+    @Test
+    @Order(FAULTS + 1)
+    @ExpectedLog("was removed from the cluster")
+    void aNodeJoinsAndIsRemoved() throws Exception {
+        createShop("joined");
+        TestNode fourth = cluster.addNode().start();
+        try {
+            cluster.assertEnginesEqual();
+            assertThat(query(fourth, "SELECT COUNT(*) FROM joined.t")).containsExactly("2");
+
+            assertThat(command("remove", "--yes", "node4")).contains("node4 is removed");
+            fourth.await("is removed", status -> status.path("reason").asText().contains("was removed"));
+        } finally {
+            fourth.stop();
+            Trees.delete(fourth.layout().directory()); // the next run of up would start it
+        }
+    }
+
+    @Test
+    @Order(FAULTS + 2)
+    void dataSurvivesAStopAndAStart() throws Exception {
+        List<String> expected = createShop("kept");
+        List<Long> processes = processes();
+
+        up.close();
+        assertThat(processes).noneMatch(Processes::alive);
+        up = new UpProcess(cluster);
+        up.awaitReady();
+
+        assertThat(state("kept")).containsExactlyElementsOf(expected);
+        cluster.follower().execute("INSERT INTO kept.t (id) VALUES (3)");
+    }
+
+    @Test
+    @Order(FAULTS + 3)
+    void nodesStopWhenUpIsKilled() {
+        List<Long> processes = processes();
+
+        Processes.kill(up.pid());
+
+        Poll.until("operators and engines have ended", LIMIT, () -> processes.stream()
+                .noneMatch(Processes::alive));
+    }
+
+    private static List<Long> processes() {
+        List<Long> processes = cluster.nodes().stream()
+                .flatMap(node -> Stream.of(node.operatorPid(), node.enginePid()))
+                .toList();
+        assertThat(processes).allMatch(Processes::alive);
+        return processes;
+    }
+
+    /** Creates {@code database} with an empty table {@code t}, and waits until every node has it. */
+    private static void createTable(String database) throws SQLException {
+        cluster.leader()
+                .execute(
+                        "CREATE DATABASE " + database,
+                        "CREATE TABLE " + database + ".t (id INT PRIMARY KEY, v VARCHAR(40))");
+        cluster.awaitHealthy();
+    }
+
+    /** Creates {@code database} with rows and several kinds of objects, and returns its state. */
+    private static List<String> createShop(String database) throws SQLException {
+        createTable(database);
+        cluster.leader()
+                .execute(
+                        "USE " + database,
+                        "INSERT INTO t VALUES (1, 'Zoë'), (2, NULL)",
+                        "CREATE TABLE without_key (b VARBINARY(4))",
+                        "INSERT INTO without_key VALUES (X'00FF27'), (X'00FF27')",
+                        "CREATE TABLE without_rows (id INT PRIMARY KEY)",
+                        "CREATE VIEW names AS SELECT v FROM t",
+                        "CREATE TRIGGER noted AFTER INSERT ON without_rows FOR EACH ROW DELETE FROM without_key",
+                        "CREATE PROCEDURE total() SELECT COUNT(*) FROM t");
+        cluster.awaitHealthy();
+        return state(database);
+    }
+
+    /** Reads the database from the leader's engine. */
+    private static List<String> state(String database) throws SQLException {
+        try (Connection connection = cluster.leader().connectEngine()) {
+            return DatabaseState.of(connection, database);
+        }
+    }
+
+    private static String seq() throws SQLException {
+        return query(cluster.leader(), "SELECT @@shareddb_seq").get(0);
+    }
+
+    private static List<String> query(TestNode node, String sql) throws SQLException {
+        try (Connection connection = node.connect("");
+                Statement statement = connection.createStatement()) {
+            return Engines.column(statement, sql);
+        }
+    }
+
+    private static String command(String... arguments) throws IOException, InterruptedException {
+        Launcher.Outcome outcome = Launcher.run(cluster.follower(), arguments);
+        assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+        return outcome.output();
+    }
+}

@@ -1,0 +1,228 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Tags;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Leadership that goes to another node as planned: clients notice a pause and nothing else. */
+@OnFeatureCluster
+class TransferIT {
+    private static final Logger log = LoggerFactory.getLogger(TransferIT.class);
+    private static final Duration HEALED = Duration.ofSeconds(60);
+    private static final int WRITERS = 6;
+    private static final int ROUNDS = Depth.rounds("shareddb.transfers", 3, 100);
+
+    private static TestCluster cluster;
+
+    @BeforeAll
+    static void start(TestCluster shared) {
+        cluster = shared;
+    }
+
+    private static Launcher.Outcome command(String... arguments) throws Exception {
+        return Launcher.run(cluster.follower(), arguments);
+    }
+
+    @Test
+    @Tag(Tags.RANDOM)
+    void clientsSeeNothingButAPause() throws Exception {
+        List<Long> pauses = new ArrayList<>();
+        RowWriters writers = RowWriters.start(cluster, "transferred", WRITERS);
+        try (writers) {
+            writers.awaitAcknowledged(300, HEALED);
+            for (int round = 0; round < ROUNDS; round++) {
+                TestNode to = cluster.follower();
+                long since = System.nanoTime();
+                Launcher.Outcome outcome = command("switchover", to.name());
+                assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+                assertThat(outcome.output()).contains(to.name() + " leads");
+                writers.awaitAcknowledged(300, Duration.ofSeconds(30));
+                assertThat(cluster.leader().index()).isEqualTo(to.index());
+                pauses.add(writers.slowestSince(since).toMillis());
+                cluster.awaitReady();
+            }
+            writers.stop();
+            Collections.sort(pauses);
+            log.info("planned transfers: pauses {} ms, p50 {} ms; {}", pauses, pauses.get(pauses.size() / 2), writers);
+            cluster.assertEnginesEqual(); // followers may be a moment behind what was acknowledged
+            for (TestNode node : cluster.nodes()) {
+                try (Connection connection = node.connectEngine()) {
+                    writers.assertHonest(connection);
+                }
+            }
+            assertThat(writers.refusals()).as(writers.toString()).isZero();
+        }
+    }
+
+    @Test
+    void leaderThatStopsInOrderCostsClientsOfOtherNodesNothingButAPause() throws Exception {
+        RowWriters writers = RowWriters.start(cluster, "leader_stops", WRITERS);
+        try (writers) {
+            writers.awaitAcknowledged(500, HEALED);
+            TestNode leader = cluster.leader();
+            long before = leader.operatorPid();
+            long since = System.nanoTime();
+            Processes.terminate(before);
+            Poll.until("it is started again", HEALED, () -> leader.operatorPid() != before);
+            writers.awaitAcknowledged(300, HEALED);
+            writers.stop();
+            log.info(
+                    "leader stopped: pause {} ms; {}",
+                    writers.slowestSince(since).toMillis(),
+                    writers);
+            assertThat(writers.refusalsElsewhere(leader.index())).isEmpty();
+            cluster.awaitReady();
+            cluster.assertEnginesEqual();
+            try (Connection connection = cluster.leader().connectEngine()) {
+                writers.assertHonest(connection);
+            }
+        }
+    }
+
+    @Test
+    void drainedNodeDoesNotLeadUntilThatIsTakenBack() throws Exception {
+        TestNode drained = cluster.leader();
+        String name = drained.name();
+        assertThat(command("drain", name).exitCode()).isZero();
+        Poll.until(
+                () -> "another node leads; " + cluster.describe(),
+                HEALED,
+                () -> drained.httpStatus("/primary") == 503 && cluster.leader() != drained);
+        Poll.until("it says so", HEALED, () -> drained.state().equals("DRAINING"));
+        assertThat(drained.httpStatus("/readyz")).isEqualTo(503);
+        assertThat(command("switchover", name).exitCode()).isEqualTo(7);
+        assertThat(command("resume", name).exitCode()).isZero();
+        cluster.awaitHealthy();
+        assertThat(command("switchover", name).exitCode()).isZero();
+        assertThat(command("switchover", "nobody").output()).contains("node: nobody (expected: ");
+    }
+
+    @Test
+    void globalVariablesAreTheClustersAndSurviveRestartsAndChangesOfLeader() throws Exception {
+        try (Connection connection = cluster.follower().connect("");
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE DATABASE IF NOT EXISTS variables");
+            statement.execute("CREATE PROCEDURE variables.p() SET GLOBAL sort_buffer_size = 400000");
+            statement.execute("SET GLOBAL max_connect_errors = 123, GLOBAL sql_mode = 'ANSI_QUOTES'");
+            assertThat(value(connection, "SELECT @@GLOBAL.max_connect_errors")).isEqualTo("123");
+            statement.execute("CALL variables.p()");
+        }
+        awaitEverywhere("123 ANSI_QUOTES 400000");
+        TestNode restarted = cluster.follower();
+        restarted.killEngine();
+        Poll.until("its engine runs again", HEALED, () -> !everywhere().contains("down"));
+        cluster.awaitHealthy();
+        assertThat(command("switchover", restarted.name()).exitCode()).isZero();
+        awaitEverywhere("123 ANSI_QUOTES 400000");
+        try (Connection connection = cluster.follower().connect("");
+                Statement statement = connection.createStatement()) {
+            statement.execute(
+                    "SET GLOBAL sql_mode = DEFAULT, max_connect_errors = DEFAULT, sort_buffer_size = DEFAULT");
+        }
+    }
+
+    @Test
+    void eventsKeepTheirStatesWhenTheLeaderChanges() throws Exception {
+        TestNode next = cluster.follower();
+        try (Connection connection = next.connect("");
+                Statement statement = connection.createStatement()) {
+            String schedule = " ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' ";
+            statement.execute("CREATE DATABASE jobs");
+            statement.execute("CREATE EVENT jobs.a" + schedule + "DO DO 1");
+            statement.execute("CREATE EVENT jobs.b" + schedule + "DISABLE DO BEGIN DO 1; END");
+            statement.execute("CREATE EVENT jobs.c" + schedule + "DISABLE DO DO 1");
+            statement.execute("CREATE EVENT jobs.x" + schedule + "DO DO 1");
+            statement.execute("ALTER EVENT jobs.c ENABLE");
+            statement.execute("ALTER EVENT jobs.x DISABLE");
+            statement.execute("ALTER EVENT jobs.x RENAME TO jobs.d");
+        }
+        assertThat(command("switchover", next.name()).exitCode()).isZero();
+        cluster.awaitHealthy();
+        for (TestNode node : cluster.nodes()) {
+            try (Connection connection = node.connect("");
+                    Statement statement = connection.createStatement()) {
+                assertThat(Engines.column(
+                                statement, "SELECT status FROM information_schema.events ORDER BY event_name"))
+                        .containsExactly("ENABLED", "DISABLED", "ENABLED", "DISABLED");
+            }
+        }
+    }
+
+    private static void awaitEverywhere(String values) {
+        Poll.until(() -> values + " everywhere: " + everywhere(), HEALED, () -> everywhere()
+                .equals(List.of(values, values, values)));
+    }
+
+    private static List<String> everywhere() {
+        List<String> values = new ArrayList<>();
+        for (TestNode node : cluster.nodes()) {
+            try (Connection connection = node.connectEngine()) {
+                values.add(
+                        value(
+                                connection,
+                                "SELECT CONCAT_WS(' ', @@GLOBAL.max_connect_errors, @@GLOBAL.sql_mode, @@GLOBAL.sort_buffer_size)"));
+            } catch (SQLException e) {
+                values.add("down");
+            }
+        }
+        return values;
+    }
+
+    private static String value(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery(sql)) {
+            assertThat(result.next()).isTrue();
+            return result.getString(1);
+        }
+    }
+
+    @Test
+    void sessionsThatHoldNothingGoOn() throws Exception {
+        TestNode node = cluster.follower();
+        List<Connection> sessions = new ArrayList<>();
+        try {
+            for (String sql : List.of(
+                    "/*!80000 SET SESSION information_schema_stats_expiry = 0 */",
+                    "SET timestamp = 5; SET timestamp = DEFAULT",
+                    "SET SESSION sql_mode = 'NO_BACKSLASH_ESCAPES'; SELECT '\\'",
+                    "SELECT GET_LOCK('sessions', 0); SELECT GET_LOCK('sessions', 0); SELECT RELEASE_ALL_LOCKS()",
+                    "HELP 'nothing'")) {
+                Connection connection = node.connect("");
+                sessions.add(connection);
+                for (String one : sql.split("; ", -1)) {
+                    try (Statement statement = connection.createStatement()) {
+                        statement.execute(one);
+                    }
+                }
+            }
+            TestNode to = cluster.follower();
+            assertThat(command("switchover", to.name()).exitCode()).isZero();
+            for (Connection connection : sessions) {
+                assertThat(value(connection, "SELECT 1")).isEqualTo("1");
+            }
+        } finally {
+            for (Connection connection : sessions) {
+                connection.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.shareddb.server.endtoend;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.server.config.Setting;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Who is a node of a cluster, and what is said to others. */
+@OnFeatureCluster
+class TrustIT {
+    private static final String ADVICE = "is CLUSTER_SECRET the same on all nodes?";
+
+    @Test
+    void aNodeWithAnotherSecretIsRefusedAndBothLogsSayWhy(TestCluster cluster) throws Exception {
+        TestNode stranger =
+                cluster.addNode().set(Setting.CLUSTER_SECRET, "another one").start();
+        for (TestNode node : cluster.nodes()) {
+            Poll.until(
+                    "both logs say why",
+                    Duration.ofSeconds(60),
+                    () -> says(
+                                    stranger.layout().operatorLog(),
+                                    "127.0.0.1:" + node.apiPort(),
+                                    "its certificate (CN=" + node.name() + " of CN=shareddb authority",
+                                    ADVICE)
+                            && says(
+                                    node.layout().operatorLog(),
+                                    node.name() + " has no connection with a peer at 127.0.0.1:",
+                                    "it refuses our certificate",
+                                    ADVICE));
+        }
+    }
+
+    /** Whether a line of {@code file} contains all of {@code parts}. */
+    private static boolean says(Path file, String... parts) throws Exception {
+        return Files.readAllLines(file).stream()
+                .anyMatch(line -> List.of(parts).stream().allMatch(line::contains));
+    }
+}

@@ -1,0 +1,152 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.junit.internal.Trees;
+import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.server.config.Setting;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A node that is alone is killed while its engine has changed definitions that the log does not have yet. No engine
+ * takes that back, and nobody could give a copy.
+ */
+class UnloggedDefinitionIT {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void becomesPartOfTheHistory() throws Exception {
+
+        try (TestCluster cluster = oneNode().build()) {
+            TestNode node = cluster.node(0).start();
+            cluster.awaitHealthy();
+            try (Connection connection = node.connect("");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("CREATE DATABASE alone");
+                statement.execute("CREATE TABLE alone.early (a INT PRIMARY KEY)");
+                statement.execute("INSERT INTO alone.early VALUES (1)");
+            }
+            killWithTableThatTheLogLacks(node, node::connectEngine, () -> {});
+
+            node.start();
+            cluster.awaitHealthy();
+            try (Connection connection = node.connect("alone");
+                    Statement statement = connection.createStatement()) {
+                assertThat(statement.executeUpdate("INSERT INTO late VALUES (2)"))
+                        .isEqualTo(1);
+            }
+
+            node.stop();
+            Trees.delete(node.layout().data()); // what comes now is from the log alone
+            node.start();
+            cluster.awaitHealthy();
+            try (Connection connection = node.connect("alone");
+                    Statement statement = connection.createStatement()) {
+                assertThat(Engines.column(statement, "SELECT a FROM early UNION ALL SELECT a FROM late"))
+                        .containsExactly("1", "2");
+            }
+        }
+    }
+
+    /** Nobody cuts off what such an engine holds, MySQL not even rows. */
+    @Test
+    void becomesPartOfTheHistoryOnEnginesThatOthersRun() throws Exception {
+
+        int enginePort = FreePorts.block(1);
+        Path data = ExternalServer.template(EngineUnderTest.binaries(), directory.resolve("template"));
+
+        List<String> options = ExternalServer.documented(EngineUnderTest.binaries());
+        try (ExternalServer engine = new ExternalServer(
+                        EngineUnderTest.binaries(), data, directory.resolve("engine"), enginePort, options);
+                TestCluster cluster = oneNode().build()) {
+            engine.start();
+            TestNode node = engine.assignTo(cluster.node(0)).start();
+            cluster.awaitHealthy();
+            try (Connection connection = node.connect("");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("CREATE DATABASE alone");
+                statement.execute("CREATE TABLE alone.early (a INT PRIMARY KEY)");
+            }
+            killWithTableThatTheLogLacks(node, engine::connect, engine::kill);
+            engine.start();
+            node.start();
+            cluster.awaitHealthy();
+            long seq = node.status().path("committedSeq").asLong();
+            try (Connection connection = node.connect("alone");
+                    Statement statement = connection.createStatement()) {
+                assertThat(statement.executeUpdate("INSERT INTO late VALUES (2)"))
+                        .isEqualTo(1);
+            }
+            assertThat(node.status().path("committedSeq").asLong()).isEqualTo(seq + 1);
+            assertThat(seq).as("database, table, and what was added").isGreaterThanOrEqualTo(3);
+        }
+    }
+
+    private static TestCluster.Builder oneNode() {
+        return TestCluster.builder()
+                .nodes(1)
+                .mode(NodeMode.PROCESS)
+                .set(Setting.LEADER_TIMEOUT, "1s")
+                .set(Setting.CLIENT_TLS, "off");
+    }
+
+    private interface Connects {
+        Connection connect() throws SQLException, InterruptedException;
+    }
+
+    /** Its operator stands still while its engine creates the table, and both are killed. */
+    private static void killWithTableThatTheLogLacks(TestNode node, Connects toEngine, Runnable killEngine)
+            throws Exception {
+        try (Connection creating = toEngine.connect();
+                Connection looking = toEngine.connect()) {
+            long operator = node.operatorPid();
+            Processes.stop(operator);
+            CompletableFuture<Void> told = CompletableFuture.runAsync(() -> {
+                try (Statement statement = creating.createStatement()) {
+                    statement.execute("CREATE TABLE alone.late (a INT PRIMARY KEY)");
+                } catch (SQLException e) {
+                    throw new AssertionError(e);
+                }
+            });
+            try (Statement statement = looking.createStatement()) {
+                Poll.until("the engine waits for the log", LIMIT, () -> waitsForAcknowledgement(statement));
+            }
+            node.kill();
+            killEngine.run();
+            assertThat(told.handle((unused, failure) -> failure != null).get(LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .as("the client was not told that it is done")
+                    .isTrue();
+        }
+    }
+
+    private static boolean waitsForAcknowledgement(Statement statement) throws SQLException {
+        try (ResultSet sessions = statement.executeQuery("SHOW PROCESSLIST")) {
+            boolean waits = false;
+            while (sessions.next()) {
+                waits |= String.valueOf(sessions.getString("State")).contains("semi-sync ACK")
+                        && String.valueOf(sessions.getString("Info")).startsWith("CREATE TABLE");
+            }
+            return waits;
+        }
+    }
+}

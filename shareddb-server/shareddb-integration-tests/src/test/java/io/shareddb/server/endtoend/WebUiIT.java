@@ -1,0 +1,445 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.WaitForSelectorState;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The pages in a browser, on three real nodes.  */
+@OnFeatureCluster
+@Tag(Tags.BROWSER)
+class WebUiIT {
+    private static final Duration HEALED = Duration.ofMinutes(3);
+    /** What applications and attackers store. */
+    private static final List<String> HOSTILE = List.of(
+            "<img src=x onerror=alert(1)>",
+            "</td><script>alert(1)</script>",
+            "\u202eright to left\u2067 and not back",
+            "x".repeat(10_000),
+            "${constructor} {{7*7}}",
+            "two\nlines");
+
+    private static TestCluster cluster;
+
+    @SuppressWarnings("NullAway.Init") // by start
+    private static Browser browser;
+
+    @BeforeAll
+    static void start(TestCluster shared) throws IOException, SQLException {
+
+        cluster = shared;
+        browser = Browser.start();
+
+        try (Connection connection = cluster.node(0).connect("");
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE DATABASE shop");
+            statement.execute("CREATE TABLE shop.customers (id BIGINT UNSIGNED PRIMARY KEY AUTO_INCREMENT,"
+                    + " name VARCHAR(80) NOT NULL, city VARCHAR(40), balance DECIMAL(30,10), photo VARBINARY(20))");
+            statement.execute(
+                    "INSERT INTO shop.customers VALUES (1, 'Ada', 'Lyon', 12.5, 0x00ff),"
+                            + " (2, 'Bram', NULL, 12345678901234567890.0123456789, NULL), (18446744073709551614, '', '', 0, '')");
+        }
+        browser.logIn(address(0, ""));
+    }
+
+    @AfterAll
+    static void stop() {
+        if (browser != null) {
+            browser.close();
+        }
+    }
+
+    @BeforeEach
+    void healthy() {
+        browser.page().navigate("about:blank"); // no dialog, request or stream of the test before
+        browser.resize(Browser.WIDE);
+        cluster.awaitHealthy();
+        browser.complaints();
+    }
+
+    private static String address(int node, String view) {
+        return Browser.pages(cluster.node(node)) + view;
+    }
+
+    private static Locator button(String name) {
+        return browser.button(name);
+    }
+
+    /** Through node1, whose pages show the changes at once. */
+    private static void execute(String... statements) throws SQLException {
+        try (Connection connection = cluster.node(0).connect("shop");
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    private static void awaitText(String text) {
+        browser.page().getByText(text).first().waitFor();
+    }
+
+    private static void confirm(String action) {
+        browser.page().getByRole(AriaRole.DIALOG).locator(button(action)).click();
+    }
+
+    /** A node that has just come back is healthy a moment before the others have heard of it. */
+    private static void openHealthyOverview(int node) {
+        browser.open(address(node, "overview"));
+        awaitText("3 of 3 nodes healthy");
+    }
+
+    private static Locator cell(String text) {
+        return browser.page()
+                .getByRole(
+                        AriaRole.GRIDCELL,
+                        new Page.GetByRoleOptions().setName(text).setExact(true));
+    }
+
+    @Test
+    void everyPageIsWholeAndForEverybodyInBothThemesAndOnAPhone() throws IOException {
+        List<String> problems = new ArrayList<>();
+        for (String view : Browser.VIEWS) {
+            browser.open(address(0, view));
+            for (ColorScheme theme : List.of(ColorScheme.LIGHT, ColorScheme.DARK)) {
+                browser.theme(theme);
+                browser.barriers().forEach(barrier -> problems.add(view + " " + theme + ": " + barrier));
+            }
+            browser.resize(Browser.PHONE);
+            browser.cutText().forEach(text -> problems.add(view + " on a phone cuts: " + text));
+            browser.resize(Browser.WIDE);
+            browser.complaints().forEach(complaint -> problems.add(view + ": " + complaint));
+        }
+        assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void aMistakeAfterABackupIsPreviewedAndRolledBackOnAllNodes() throws Exception {
+        execute("CREATE TABLE prices (id INT PRIMARY KEY, cents INT)", "INSERT INTO prices VALUES (1, 700), (2, 80)");
+        browser.open(address(0, "backups"));
+        button("Create backup").click();
+        browser.field("Name").fill("before-sale");
+        confirm("Create backup");
+        link("Restore before-sale").waitFor();
+        assertWholeAndAccessible();
+
+        execute("INSERT INTO prices VALUES (3, 9)", "UPDATE prices SET cents = 0");
+        browser.open(address(0, "time-machine?table=shop.prices&kind=update"));
+        browser.page().locator(".transaction-list a").first().click();
+        link("Query before it").click();
+        awaitText("This tab reads the past");
+        browser.run("SELECT SUM(cents) FROM shop.prices");
+        cell("789").waitFor();
+        button("Back to now").click();
+        button("Run").click();
+        cell("0").waitFor();
+
+        browser.page().goBack();
+        link("Roll back to before it").click();
+        awaitText("Nothing has changed yet");
+        assertThat(browser.page().locator("ins").allTextContents()).containsExactlyInAnyOrder("700", "80", "9");
+        assertWholeAndAccessible();
+        assertPricesOnAllEngines("0", "0", "0");
+        button("Roll back …").click();
+        typeNameAndConfirm("Roll back");
+        link("Undo …").waitFor();
+        assertPricesOnAllEngines("700", "80", "9");
+
+        browser.open(address(0, "backups"));
+        button("Delete before-sale").click();
+        typeNameAndConfirm("Delete");
+        awaitText("before-sale was deleted");
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    private static Locator link(String name) {
+        return browser.page()
+                .getByRole(
+                        AriaRole.LINK, new Page.GetByRoleOptions().setName(name).setExact(true));
+    }
+
+    private static void typeNameAndConfirm(String action) {
+        browser.page()
+                .getByLabel("to confirm")
+                .fill(browser.page().locator("dialog label b").innerText());
+        confirm(action);
+    }
+
+    private static void assertWholeAndAccessible() throws IOException {
+        browser.page()
+                .getByRole(AriaRole.DIALOG)
+                .waitFor(new Locator.WaitForOptions().setState(WaitForSelectorState.DETACHED));
+        assertThat(browser.barriers()).isEmpty();
+        browser.resize(Browser.PHONE);
+        assertThat(browser.cutText()).isEmpty();
+        browser.resize(Browser.WIDE);
+    }
+
+    private static void assertPricesOnAllEngines(String... cents) throws Exception {
+        for (TestNode node : cluster.nodes()) {
+            try (Connection connection = node.connectEngine();
+                    Statement statement = connection.createStatement()) {
+                cluster.awaitHealthy();
+                Poll.until("node " + node.index() + " has the prices " + List.of(cents), HEALED, () -> Engines.column(
+                                statement, "SELECT cents FROM shop.prices ORDER BY id")
+                        .equals(List.of(cents)));
+            }
+        }
+    }
+
+    @Test
+    void thePictureFollowsALeaderThatDies() throws Exception {
+        TestNode leader = cluster.leader();
+        openHealthyOverview((leader.index() + 1) % cluster.nodes().size());
+        browser.page().locator("[data-box=leader]").getByText(leader.name()).waitFor();
+        // The node is started again, so that the page itself has to note what it showed in between.
+        browser.page().evaluate("""
+                node => {
+                  new MutationObserver(() => {
+                    const card = document.querySelector(`[data-box=${node}] .unreachable`);
+                    if (card?.textContent.includes('No answer')) document.body.dataset.seen = node;
+                  }).observe(document.querySelector('main'), { childList: true, attributes: true, subtree: true });
+                }""", leader.name());
+        Processes.kill(leader.operatorPid());
+        browser.page().locator("body[data-seen]").waitFor();
+        browser.page().locator("[data-box=leader] .node-card.leading").waitFor();
+    }
+
+    @Test
+    void whenThisNodeDiesThePageOffersTheOthers() throws Exception {
+        TestNode node = cluster.follower();
+        openHealthyOverview(node.index());
+        Processes.kill(node.operatorPid());
+        browser.page()
+                .getByRole(AriaRole.ALERT)
+                .filter(new Locator.FilterOptions().setHasText(node.name() + " does not answer"))
+                .getByRole(AriaRole.LINK)
+                .first()
+                .click();
+        awaitText("Served by node" + (node.index() == 0 ? 2 : 1)); // without another login
+    }
+
+    @Test
+    void anEditedRowIsOnAllNodes() throws Exception {
+        browser.open(address(cluster.follower().index(), "data/shop/customers"));
+        cell("Lyon").dblclick();
+        browser.page().keyboard().type("Utrecht");
+        browser.page().keyboard().press("Enter");
+        button("Save").click();
+        browser.page().getByText("Saved as of transaction").waitFor();
+        for (TestNode node : cluster.nodes()) {
+            try (Connection connection = node.connect("shop");
+                    Statement statement = connection.createStatement()) {
+                Poll.until("the new city on node" + (node.index() + 1), HEALED, () -> {
+                    try (ResultSet row = statement.executeQuery("SELECT city FROM customers WHERE id = 1")) {
+                        return row.next() && row.getString(1).equals("Utrecht");
+                    }
+                });
+            }
+        }
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
+    void theHistoryOfARowIsReachedFromItsTable() throws Exception {
+        execute(
+                "CREATE TABLE shop.visits (id INT PRIMARY KEY, place TEXT)",
+                "INSERT INTO shop.visits VALUES (1, 'Ghent'), (2, 'Porto')",
+                "UPDATE shop.visits SET place = 'Turin' WHERE id = 1");
+        browser.open(address(cluster.leader().index(), "data/shop/visits"));
+        cell("Turin").click();
+        button("History of selected row").click();
+        browser.page().locator(".row-history del").getByText("Ghent").waitFor();
+        assertThat(browser.page().textContent(".transaction-list"))
+                .contains("Turin", "root@127.0.0.1")
+                .doesNotContain("Porto");
+        assertThat(browser.barriers()).isEmpty();
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
+    void valuesAreExactAndNullEmptyAndBytesDiffer() {
+        browser.open(address(0, "data/shop/customers"));
+        for (String value :
+                List.of("18446744073709551614", "12345678901234567890.0123456789", "NULL", "empty", "2 bytes 0x00ff")) {
+            cell(value).first().waitFor();
+        }
+    }
+
+    @Test
+    void aResultNamesItsNodeAndTransaction() {
+        browser.open(address(0, "query"));
+        browser.run("SELECT ';'; SELECT 6 * 7 AS answer; -- the one at the cursor");
+        cell("42").waitFor();
+        assertThat(browser.page().getByLabel("Result").first().textContent())
+                .containsPattern("Statement 2 of 2: 1 row in .* from node[123] .* at transaction \\d");
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
+    void textFromTheDatabaseHarmsNeitherPageNorLayout() throws Exception {
+        try (Connection connection = cluster.node(0).connect("shop");
+                Statement statement = connection.createStatement();
+                var insert = connection.prepareStatement("INSERT INTO hostile (`" + HOSTILE.get(0) + "`) VALUES (?)")) {
+            statement.execute(
+                    "CREATE TABLE hostile (id INT PRIMARY KEY AUTO_INCREMENT, `" + HOSTILE.get(0) + "` TEXT)");
+            for (String text : HOSTILE) {
+                insert.setString(1, text);
+                insert.execute();
+            }
+        }
+        browser.open(address(0, "data/shop/hostile"));
+        cell(HOSTILE.get(1)).waitFor();
+        cell("‹U+202E›right to left‹U+2067› and not back").waitFor();
+        cell("two↵lines").waitFor();
+        browser.resize(Browser.PHONE);
+        assertThat(browser.cutText()).isEmpty();
+        browser.resize(Browser.WIDE);
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
+    void namesErrorsAndStatementsHarmNeitherPageNorLayout() throws Exception {
+        String name = "`" + HOSTILE.get(0) + "\u202e?#" + "W".repeat(20) + "`";
+        execute("CREATE DATABASE " + name, "CREATE TABLE " + name + "." + name + " (" + name + " INT PRIMARY KEY)");
+        browser.resize(Browser.PHONE);
+        browser.open(address(0, "data"));
+        browser.field("Find table").fill("onerror");
+        browser.page().click(".table-list a");
+        awaitText("The table is empty");
+        assertThat(browser.cutText()).isEmpty();
+        try (Connection connection = cluster.node(0).connect("");
+                Statement statement = connection.createStatement()) {
+            statement.execute("SELECT '" + String.join("", HOSTILE) + "' AS hostile");
+            browser.open(address(0, "sessions"));
+            browser.page().click(".sql-text:has-text('<script>')");
+            assertThat(browser.cutText()).isEmpty();
+        }
+        browser.open(address(0, "query"));
+        browser.run("SELECT `" + HOSTILE.get(0) + HOSTILE.get(3) + "`");
+        awaitText("Unknown column '" + HOSTILE.get(0));
+        assertThat(browser.cutText()).isEmpty();
+        assertThat(browser.complaints()).allMatch(complaint -> complaint.contains("status of 400"));
+    }
+
+    @Test
+    void aTableIsCreatedFilledAndEmptiedByClicking() {
+        browser.open(address(0, "query"));
+        browser.run("CREATE TABLE shop.notes (id INT PRIMARY KEY AUTO_INCREMENT, note TEXT)");
+        button("Run it as a write").click();
+        awaitText("0 rows changed");
+        browser.open(address(0, "data/shop/notes"));
+        button("Insert row").click();
+        browser.field("note").fill("buy milk");
+        confirm("Insert");
+        cell("buy milk").click();
+        button("Delete selected row").click();
+        assertThat(browser.page().getByRole(AriaRole.DIALOG).textContent()).contains("buy milk");
+        assertThat(button("Delete").isDisabled()).isTrue();
+        browser.field("Type notes to confirm").fill("notes");
+        confirm("Delete");
+        awaitText("The table is empty");
+        assertThat(button("Delete selected row").isDisabled()).isTrue();
+    }
+
+    @Test
+    void aFilterIsChosenFromLeftToRightAndHasAnAddressAndACommand() {
+        browser.open(address(0, "data/shop/customers"));
+        browser.field("Column").selectOption("name");
+        browser.field("Operator").selectOption("starts");
+        browser.field("Value").fill("Br");
+        button("Filter").click();
+        browser.page().reload();
+        cell("Bram").waitFor();
+        assertThat(cell("Ada").count()).isZero();
+        button("Show as command").click();
+        assertThat(browser.field("Command").textContent()).contains("WHERE `name` LIKE :value", "-p value='Br%'");
+    }
+
+    @Test
+    void aLongValueIsFetchedAndEditedAsAWhole() throws SQLException {
+        execute(
+                "CREATE TABLE letters (id BINARY(2) PRIMARY KEY, body TEXT)",
+                "INSERT INTO letters VALUES (0xfbff, REPEAT('x', 9000))");
+        browser.open(address(0, "data/shop/letters"));
+        browser.page().dblclick("[role=gridcell]:has-text('9.0 kB')");
+        Locator body = browser.page().locator("dialog textarea");
+        assertThat(body.inputValue()).hasSize(9000);
+        body.fill("short");
+        confirm("Keep");
+        button("Save").click();
+        awaitText("Saved as of transaction");
+        cell("short").waitFor();
+    }
+
+    @Test
+    void aLinkBringsItsQueryWithDatabaseAndParameters() {
+        browser.open(address(0, "%E0%A")); // cut off
+        awaitText("There is no such page");
+        browser.open(address(0, "query"));
+        browser.open(address(0, "query?database=shop&:id=2&sql=SELECT+name+FROM+customers+WHERE+id+%3D+:id"));
+        button("Run").click();
+        cell("Bram").waitFor();
+        button("Explain").click();
+        cell("SIMPLE").waitFor();
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
+    void aFollowerBecomesLeaderAndIsDrainedAndResumedByClicking() {
+        int follower = cluster.follower().index();
+        String name = "node" + (follower + 1);
+        cluster.nodes().forEach(node -> openHealthyOverview(node.index()));
+        browser.open(address((follower + 1) % cluster.nodes().size(), "nodes/" + name));
+        button("Make leader").click();
+        button("Switch over").click();
+        browser.page().locator(".page-header .badge").getByText("Leader").waitFor();
+        assertThat(cluster.leader().index()).isEqualTo(follower);
+
+        String other = "node" + ((follower + 1) % cluster.nodes().size() + 1);
+        cluster.awaitHealthy();
+        openHealthyOverview(follower);
+        browser.open(address(follower, "nodes/" + other));
+        button("Drain").click();
+        confirm("Drain");
+        browser.page().locator(".page-header .badge").getByText("Drained").waitFor();
+        button("Resume").click();
+        confirm("Resume");
+        browser.page().locator(".page-header .badge").getByText("Follower").waitFor();
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
+    void theFirstPageIsSmall() {
+        browser.open(address(0, "overview"));
+        browser.page().context().newCDPSession(browser.page()).send("Network.clearBrowserCache");
+        browser.page().reload();
+        browser.awaitLoaded();
+        Object bytes = browser.page()
+                .evaluate("performance.getEntries().reduce((sum, one) => sum + (one.transferSize ?? 0), 0)");
+        assertThat(bytes).isInstanceOfSatisfying(Number.class, size -> assertThat(size.intValue())
+                .isBetween(50_000, 300_000));
+    }
+}

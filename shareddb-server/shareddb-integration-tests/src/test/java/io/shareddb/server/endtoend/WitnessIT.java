@@ -1,0 +1,109 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.server.config.Setting;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.junit.jupiter.api.Test;
+
+/** Two nodes and a witness, which has no engine: the loss of either node costs nothing that was acknowledged. */
+class WitnessIT {
+
+    private static boolean leads(JsonNode own) {
+        return own.path("state").asText().equals("LEADING");
+    }
+
+    private static boolean follows(JsonNode own) {
+        return own.path("state").asText().equals("FOLLOWING");
+    }
+
+    private static void insert(TestNode node, int from, int count) throws SQLException {
+        try (Connection connection = node.connect("pair");
+                Statement statement = connection.createStatement()) {
+            for (int number = from; number < from + count; number++) {
+                assertThat(statement.executeUpdate("INSERT INTO numbers VALUES (" + number + ")"))
+                        .isEqualTo(1);
+            }
+        }
+    }
+
+    private static void assertRows(TestNode node, int count) throws SQLException {
+        try (Connection connection = node.connect("pair");
+                Statement statement = connection.createStatement()) {
+            assertThat(Engines.column(statement, "SELECT COUNT(*), MIN(number), MAX(number) FROM numbers"))
+                    .as("rows seen through " + node.name())
+                    .containsExactly(String.valueOf(count));
+        }
+    }
+
+    @Test
+    void eitherOfTwoNodesMayBeLostWhereAWitnessVotes() throws Exception {
+        try (TestCluster cluster = TestCluster.builder()
+                .mode(NodeMode.PROCESS)
+                .set(Setting.LEADER_TIMEOUT, "1s")
+                .set(Setting.CLIENT_TLS, "off")
+                .set(Setting.CLUSTER_TLS, "false")
+                .build()) {
+            cluster.node(2).set(Setting.NODE_KIND, "witness").set(Setting.ENGINE_CACHE, "/nonexistent");
+            cluster.startNodes();
+            loseEachNode(cluster.node(0), cluster.node(1), cluster.node(2));
+        }
+    }
+
+    private static void loseEachNode(TestNode one, TestNode two, TestNode witness) throws Exception {
+        witness.await("follows", own -> follows(own) && own.path("votes").asBoolean());
+        assertThat(witness.status().path("role").asText()).isEqualTo("witness");
+        assertThat(witness.status().path("kind").asText()).isEqualTo("witness");
+        one.await("leads or follows", own -> leads(own) || follows(own));
+        two.await("leads or follows", own -> leads(own) || follows(own));
+        try (Connection connection = witness.connect("");
+                Statement statement = connection.createStatement()) { // which passes everything on
+            statement.execute("CREATE DATABASE pair");
+            statement.execute("CREATE TABLE pair.numbers (number INT PRIMARY KEY)");
+        }
+        insert(witness, 0, 50);
+        assertRows(witness, 50);
+        assertThat(Files.exists(witness.layout().data()))
+                .as("an engine's files")
+                .isFalse();
+
+        TestNode leader = leads(one.status()) ? one : two;
+        TestNode other = leader == one ? two : one;
+        leader.kill();
+        other.await("leads", WitnessIT::leads);
+        insert(witness, 50, 50);
+        assertRows(other, 100);
+
+        // now the witness alone has what comes next, beside a leader that is lost
+        leader.start();
+        leader.await("follows", own -> follows(own) && own.path("appliedSeq").asLong() >= 102);
+        leader.kill();
+        insert(other, 100, 100);
+        other.kill();
+        leader.start();
+        leader.await("leads", WitnessIT::leads);
+        assertThat(witness.status().path("state").asText()).isEqualTo("FOLLOWING");
+        assertRows(leader, 200);
+        assertRows(witness, 200);
+        insert(witness, 200, 10);
+
+        other.start();
+        other.await("follows", own -> follows(own) && own.path("appliedSeq").asLong() >= 212);
+        try (Connection first = leader.connectEngine();
+                Connection second = other.connectEngine()) {
+            assertThat(Engines.content(first))
+                    .isEqualTo(Engines.content(second))
+                    .containsKey("table `pair`.`numbers`");
+        }
+        String log = Files.readString(witness.layout().operatorLog());
+        assertThat(log).as("it was elected for its log").contains("hands leadership to");
+    }
+}

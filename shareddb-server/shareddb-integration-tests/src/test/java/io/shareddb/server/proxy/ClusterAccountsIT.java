@@ -1,0 +1,417 @@
+package io.shareddb.server.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.shareddb.cluster.peer.PasswordRequest;
+import io.shareddb.junit.SharedDbTest;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.replication.engine.Credentials;
+import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.server.layout.PasswordInbox;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What an administrator does with accounts on the first day, on a cluster. Each test leaves the clients' account as it
+ * was.
+ */
+@SharedDbTest(settings = "DB_INIT_PASS=" + ProxyEngine.PASSWORD, exclusive = true) // root is dropped and created again
+class ClusterAccountsIT {
+    private static final Credentials ROOT = ProxyEngine.CLIENT;
+    private static final Credentials ADMIN = new Credentials("admin", "a password");
+    private static final long LIMIT_SECONDS = 20;
+
+    private static TestCluster cluster;
+
+    private final boolean mySql = EngineUnderTest.isMySql();
+
+    @BeforeAll
+    static void startCluster(TestCluster shared) throws Exception {
+
+        cluster = shared;
+        TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "&createDatabaseIfNotExist=true")
+                .close();
+        execute(
+                cluster.leader().mysqlPort(),
+                ROOT,
+                "CREATE USER admin@'%' IDENTIFIED BY 'a password'",
+                "GRANT ALL ON *.* TO admin@'%' WITH GRANT OPTION");
+    }
+
+    private static void execute(int port, Credentials as, String... statements) throws SQLException {
+        try (Connection connection = TestProxy.connect(port, as, "");
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    private static boolean logsIn(int port, Credentials as) {
+        try {
+            execute(port, as, "SELECT 1");
+            return true;
+        } catch (SQLException e) {
+            assertThat(e.getErrorCode()).as(e.getMessage()).isEqualTo(1045);
+            return false;
+        }
+    }
+
+    /** On followers, what was changed elsewhere counts as soon as they have heard of it. */
+    private static void awaitLogin(Credentials as, boolean expected) throws InterruptedException {
+        for (int port : ports()) {
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
+            while (logsIn(port, as) != expected) {
+                assertThat(System.nanoTime()).as(as.user() + " at port " + port).isLessThan(end);
+                TimeUnit.MILLISECONDS.sleep(20);
+            }
+        }
+    }
+
+    @Test
+    void aNewPasswordCountsOnAllNodesWhereverItWasSet() throws Exception {
+        Credentials changed = new Credentials(ROOT.user(), "another password");
+        for (int port :
+                new int[] {cluster.leader().mysqlPort(), cluster.follower().mysqlPort()}) {
+            execute(port, ROOT, "ALTER USER 'root'@'%' IDENTIFIED BY 'another password'");
+            awaitLogin(changed, true);
+            awaitLogin(ROOT, false);
+            execute(port, changed, "ALTER USER 'root'@'%' IDENTIFIED BY 'it''s \\\\ sëcret'");
+            awaitLogin(ROOT, true);
+        }
+    }
+
+    @Test
+    void withoutRemoteRootOthersGoOnAndTheMachinesAdministratorGetsInAgain() throws Exception {
+        String table = mySql ? "mysql.user" : "mysql.global_priv";
+        execute(
+                cluster.follower().mysqlPort(),
+                ADMIN,
+                "DELETE FROM " + table + " WHERE User = ''",
+                "DELETE FROM " + table + " WHERE User = 'root' AND Host NOT IN ('localhost', '127.0.0.1', '::1')",
+                "FLUSH PRIVILEGES",
+                "DROP USER IF EXISTS 'root'@'%'");
+        awaitLogin(ROOT, false);
+        awaitLogin(ADMIN, true);
+
+        PasswordInbox inbox = new PasswordInbox(cluster.node(0).layout());
+        inbox.ask(new PasswordRequest("root", "%", ROOT.password()));
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
+        Optional<PasswordInbox.Answer> answer = inbox.answer();
+        while (answer.isEmpty()) {
+            assertThat(System.nanoTime()).isLessThan(end);
+            TimeUnit.MILLISECONDS.sleep(20);
+            answer = inbox.answer();
+        }
+        assertThat(answer).contains(new PasswordInbox.Answer(null, true));
+        awaitLogin(ROOT, true);
+    }
+
+    @Test
+    void rightsThatWereTakenAwayCountForTheNextLogin() throws Exception {
+        execute(
+                cluster.leader().mysqlPort(),
+                ROOT,
+                "CREATE DATABASE IF NOT EXISTS shop",
+                "CREATE TABLE IF NOT EXISTS shop.t (id INT PRIMARY KEY)",
+                "CREATE USER clerk@'%' IDENTIFIED BY 'clerk'",
+                "GRANT SELECT ON *.* TO clerk@'%'",
+                "GRANT ALL ON test.* TO clerk@'%'");
+        Credentials clerk = new Credentials("clerk", "clerk");
+        awaitLogin(clerk, true);
+        for (int port : ports()) {
+            execute(port, clerk, "SELECT * FROM shop.t"); // leaves a connection to be used again
+        }
+        execute(cluster.leader().mysqlPort(), ROOT, "REVOKE SELECT ON *.* FROM clerk@'%'");
+        SQLException refused = catchThrowableOfType(
+                SQLException.class, () -> execute(cluster.leader().mysqlPort(), clerk, "SELECT * FROM shop.t"));
+        assertThat(refused.getErrorCode()).isEqualTo(1142);
+        execute(cluster.leader().mysqlPort(), ROOT, "DROP USER clerk@'%'");
+    }
+
+    @Test
+    void aGlobalVariableCountsForTheNextLoginOnEveryNode() throws Exception {
+        for (int at : ports()) {
+            execute(at, ROOT, "SET GLOBAL group_concat_max_len = " + at);
+            for (int port : ports()) {
+                try (Connection connection = TestProxy.connect(port, ROOT, "")) {
+                    assertThat(ProxyEngine.value(connection, "SELECT @@group_concat_max_len"))
+                            .isEqualTo(Integer.toString(at));
+                }
+            }
+        }
+        execute(cluster.leader().mysqlPort(), ROOT, "SET GLOBAL group_concat_max_len = DEFAULT");
+    }
+
+    @Test
+    void initConnectCountsForEveryLogin() throws Exception {
+        Credentials plain = new Credentials("plain", "its password");
+        execute(
+                cluster.leader().mysqlPort(),
+                ROOT,
+                "CREATE USER plain IDENTIFIED BY 'its password'",
+                "GRANT SELECT ON test.* TO plain",
+                "SET GLOBAL init_connect = 'SET group_concat_max_len = 77'");
+        try {
+            awaitLogin(plain, true);
+            for (int port : ports()) {
+                for (int login = 0; login < 6; login++) { // later ones would get connections that were given back
+                    try (Connection connection = TestProxy.connect(port, plain, "")) {
+                        assertThat(ProxyEngine.value(connection, "SELECT @@group_concat_max_len"))
+                                .isEqualTo("77");
+                    }
+                }
+            }
+        } finally {
+            execute(cluster.leader().mysqlPort(), ROOT, "SET GLOBAL init_connect = DEFAULT", "DROP USER plain");
+        }
+    }
+
+    @Test
+    void followersShowTheLeadersStrictMode() throws Exception {
+        try (Connection connection = TestProxy.connect(cluster.follower().mysqlPort(), ROOT, "");
+                Statement statement = connection.createStatement()) {
+            assertThat(ProxyEngine.value(connection, "SELECT @@innodb_strict_mode"))
+                    .isEqualTo("1");
+            statement.execute("SET innodb_strict_mode = DEFAULT");
+            assertThat(ProxyEngine.value(connection, "SELECT @@innodb_strict_mode"))
+                    .isEqualTo("1");
+        }
+    }
+
+    @Test
+    void theGlobalWaitTimeoutEndsIdleSessionsOnEveryNode() throws Exception {
+        try (Connection older = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "");
+                Statement statement = older.createStatement()) {
+            for (int port : ports()) {
+                statement.execute("SET GLOBAL wait_timeout = 2");
+                try (Connection idle = TestProxy.connect(port, ROOT, "")) {
+                    String listed = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE ID = "
+                            + ProxyEngine.value(idle, "SELECT CONNECTION_ID()");
+                    statement.execute("SET GLOBAL wait_timeout = DEFAULT");
+                    TestProxy.eventually(() -> ProxyEngine.value(older, listed).equals("0"));
+                }
+            }
+        }
+    }
+
+    @Test
+    void aSessionGoesOnWhenAnotherOneHasDroppedItsDatabase() throws Exception {
+        for (int port : ports()) {
+            execute(port, ROOT, "CREATE DATABASE IF NOT EXISTS passing");
+            try (Connection connection = TestProxy.connect(port, ROOT, "");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("USE passing");
+                execute(port, ROOT, "DROP DATABASE passing");
+                statement.execute("CREATE DATABASE passing");
+                statement.execute("CREATE TABLE t (n INT)");
+                statement.execute("DROP DATABASE passing");
+            }
+        }
+    }
+
+    @Test
+    void noNodeLooksLikeAReplica() throws Exception {
+        for (int port : ports()) {
+            try (Connection connection = TestProxy.connect(port, ROOT, "");
+                    Statement statement = connection.createStatement();
+                    var rows = statement.executeQuery("SHOW REPLICA STATUS")) {
+                assertThat(rows.next()).isFalse();
+            }
+        }
+    }
+
+    @Test
+    void anAccountThatRequiresTlsLogsInWithItAndNotWithout() throws Exception {
+        Credentials careful = new Credentials("careful", "careful");
+        execute(
+                cluster.leader().mysqlPort(),
+                ROOT,
+                "CREATE TABLE secured (port INT PRIMARY KEY)",
+                "CREATE USER careful@'%' IDENTIFIED BY 'careful'",
+                "GRANT ALL ON test.* TO careful@'%'");
+        awaitLogin(careful, true);
+        execute(cluster.leader().mysqlPort(), ROOT, "ALTER USER careful@'%' REQUIRE SSL");
+        awaitLogin(careful, false);
+        for (int port : ports()) {
+            try (Connection connection = TestProxy.connect(port, careful, "&sslMode=REQUIRED");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("INSERT INTO secured VALUES (" + port + ")");
+                assertThat(ProxyEngine.value(connection, "SELECT CURRENT_USER() FROM secured WHERE port = " + port))
+                        .isEqualTo("careful@%");
+                assertThat(ProxyEngine.value(connection, "SELECT REPEAT('x', 1000000)"))
+                        .hasSize(1_000_000);
+            }
+            assertThat(logsIn(port, careful))
+                    .as("with the connections that were given back")
+                    .isFalse();
+        }
+        execute(cluster.leader().mysqlPort(), ROOT, "DROP USER careful@'%'");
+    }
+
+    @Test
+    void threadsConnectedCountsTheClientsOfAllNodes() throws Exception {
+        try (Connection one = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "");
+                Connection other = TestProxy.connect(cluster.follower().mysqlPort(), ROOT, "")) {
+            String listed = "SELECT COUNT(*) AS Value FROM information_schema.processlist";
+            String like = "SHOW GLOBAL STATUS LIKE 'Threads_connected'";
+            String where = "SHOW STATUS WHERE `variable_name` = 'Threads_connected'";
+            TestProxy.eventually(() -> status(one, like) == status(one, listed));
+            TestProxy.eventually(() -> status(other, where) == status(other, listed));
+        }
+    }
+
+    private static int status(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(sql)) {
+            rows.next();
+            return rows.getInt("Value");
+        }
+    }
+
+    /** In the form that {@code mariadb-dump --all-databases} and {@code mysqldump --all-databases} give it. */
+    @Test
+    void aDumpOfAnotherServerBringsItsAccountsAndLeavesTheClustersOwn() throws Exception {
+        String own = mySql ? "slave_worker_info" : "gtid_slave_pos";
+        String accounts = mySql ? "user" : "global_priv";
+        String secret = "the other server's";
+        List<String> dump = new ArrayList<>(List.of("/*!40000 DROP DATABASE IF EXISTS `mysql`*/", "USE mysql"));
+        execute(
+                cluster.leader().mysqlPort(),
+                ROOT,
+                "CREATE USER other@'%' IDENTIFIED BY 'the other server''s'",
+                "GRANT SELECT ON *.* TO other@'%'");
+        try (Connection source = TestProxy.connect(cluster.leader().mysqlPort(), ROOT, "")) {
+            dump.addAll(dump(source, accounts, "User NOT IN ('admin', 'shareddb_operator')"));
+            dump.addAll(dump(source, own, "FALSE"));
+        }
+        execute(cluster.leader().mysqlPort(), ROOT, "DROP USER other@'%'");
+        dump.add("/*! FLUSH PRIVILEGES */");
+
+        int warnings = 0;
+        try (Connection target = TestProxy.connect(cluster.follower().mysqlPort(), ROOT, "");
+                Statement statement = target.createStatement()) {
+            for (String sql : dump) {
+                statement.execute(sql);
+                SQLWarning warning = statement.getWarnings();
+                warnings += String.valueOf(warning).contains("Shared DB passed over") ? 1 : 0;
+                statement.clearWarnings();
+            }
+        }
+        assertThat(warnings).isEqualTo(5); // the database; the table dropped, made, keys off and on
+        awaitLogin(new Credentials("other", secret), true);
+        awaitLogin(ADMIN, false);
+        awaitLogin(ROOT, true);
+        execute(
+                cluster.follower().mysqlPort(),
+                ROOT,
+                "DROP USER other@'%'", // engines and their operators go on
+                "CREATE USER admin@'%' IDENTIFIED BY 'a password'",
+                "GRANT ALL ON *.* TO admin@'%' WITH GRANT OPTION");
+        awaitLogin(ADMIN, true);
+    }
+
+    private static List<String> dump(Connection source, String table, String condition) throws SQLException {
+        List<String> dump = new ArrayList<>(List.of("DROP TABLE IF EXISTS `" + table + "`"));
+        try (Statement query = source.createStatement()) {
+            try (ResultSet rows = query.executeQuery("SHOW CREATE TABLE mysql." + table)) {
+                rows.next();
+                dump.add(rows.getString(2));
+            }
+            dump.add("LOCK TABLES `" + table + "` WRITE");
+            dump.add("/*!40000 ALTER TABLE `" + table + "` DISABLE KEYS */");
+            try (ResultSet rows = query.executeQuery("SELECT * FROM mysql." + table + " WHERE " + condition)) {
+                while (rows.next()) {
+                    List<String> values = new ArrayList<>();
+                    for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+                        String value = rows.getString(i);
+                        values.add(
+                                value == null
+                                        ? "NULL"
+                                        : "'" + value.replace("\\", "\\\\").replace("'", "''") + "'");
+                    }
+                    dump.add("INSERT INTO `" + table + "` VALUES (" + String.join(",", values) + ")");
+                }
+            }
+        }
+        dump.add("/*!40000 ALTER TABLE `" + table + "` ENABLE KEYS */");
+        dump.add("UNLOCK TABLES");
+        return dump;
+    }
+
+    /** Waits until the engine of each node gives {@code expected} for {@code sql}. */
+    private static void awaitOnEngines(String sql, String expected) throws IOException {
+        for (TestNode node : cluster.nodes()) {
+            int port = node.status().at("/engine/port").asInt();
+            Poll.until(sql + " gives " + expected + " on " + node, Duration.ofMinutes(1), () -> {
+                try (Connection connection = TestProxy.connect(port, ROOT, "");
+                        Statement statement = connection.createStatement();
+                        ResultSet rows = statement.executeQuery(sql)) {
+                    return rows.next() && expected.equals(rows.getString(1));
+                }
+            });
+        }
+    }
+
+    @Test
+    void aRoleForTheCurrentUserGoesToTheSameAccountOnEveryEngine() throws Exception {
+        String holders = mySql
+                ? "SELECT IFNULL(GROUP_CONCAT(TO_USER), '-') FROM mysql.role_edges WHERE FROM_USER = 'importer'"
+                : "SELECT IFNULL(GROUP_CONCAT(User), '-') FROM mysql.roles_mapping"
+                        + " WHERE Role = 'importer' AND User <> 'admin'";
+        execute(
+                cluster.leader().mysqlPort(),
+                ADMIN,
+                "CREATE ROLE importer",
+                "GRANT importer TO root@'%' WITH ADMIN OPTION");
+        execute(
+                cluster.follower().mysqlPort(),
+                ROOT,
+                "SET sql_mode = ''",
+                "GRANT importer TO CURRENT_USER()",
+                "CREATE ROLE marker");
+        awaitOnEngines("SELECT GROUP_CONCAT(User) FROM mysql.user WHERE User IN ('', 'marker')", "marker");
+        awaitOnEngines(holders, "root");
+
+        execute(cluster.leader().mysqlPort(), ROOT, "REVOKE importer FROM CURRENT_USER");
+        awaitOnEngines(holders, "-");
+        execute(cluster.leader().mysqlPort(), ROOT, "DROP ROLE importer, marker");
+    }
+
+    /** As the dump of a cluster does, which has them with the password of one node. */
+    @Test
+    void operatorsRestoreTheirAccountsWhenTheseGetOtherContent() throws Exception {
+        String table = mySql ? "mysql.user" : "mysql.global_priv";
+        String limit = mySql ? "max_questions = 999999" : "Priv = JSON_SET(Priv, '$.max_questions', 999999)";
+        execute(
+                cluster.leader().mysqlPort(),
+                ROOT,
+                "UPDATE " + table + " SET " + limit + " WHERE User LIKE 'shareddb%'",
+                "FLUSH PRIVILEGES",
+                "CREATE DATABASE flushed");
+
+        awaitOnEngines("SHOW DATABASES LIKE 'flushed'", "flushed");
+        awaitOnEngines(
+                "SELECT COUNT(*) FROM mysql.user WHERE User LIKE 'shareddb%' AND max_questions = 0"
+                        + " AND Super_priv = 'Y'",
+                "2");
+    }
+
+    private static List<Integer> ports() {
+        return cluster.nodes().stream().map(TestNode::mysqlPort).toList();
+    }
+}

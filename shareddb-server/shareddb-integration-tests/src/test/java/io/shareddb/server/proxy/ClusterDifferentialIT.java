@@ -1,0 +1,61 @@
+package io.shareddb.server.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.server.proxy.Comparison.Mode;
+import io.shareddb.server.proxy.Comparison.Server;
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * As {@link DifferentialIT}, but on a cluster of three nodes that replicate: an engine on its own, a session on the
+ * leader's node, one on a follower's. {@code -Psoak} compares everything, else a part of
+ * it.
+ */
+@OnEmbeddedCluster
+@Tag(Tags.RANDOM)
+class ClusterDifferentialIT {
+    private static final Logger log = LoggerFactory.getLogger(ClusterDifferentialIT.class);
+    private static final int DIFFERENCES_SHOWN = 25;
+    private static final List<String> PART = List.of("routines", "metadata", "json", "transactions", "temporary");
+
+    @TempDir
+    static Path directory;
+
+    @Test
+    void everyNodeAnswersAsAnEngineOnItsOwn(TestCluster cluster) throws Exception {
+        boolean everything = Depth.current() == Depth.SOAK;
+        long seed = Seed.of(20261128);
+        try (ProxyEngine engine = ProxyEngine.started(directory.resolve("alone"));
+                Comparison comparison = new Comparison(
+                        List.of(),
+                        List.of(
+                                new Server("engine", engine.port()),
+                                new Server("leader", cluster.leader().mysqlPort()),
+                                new Server("follower", cluster.follower().mysqlPort())))) {
+            for (Mode mode : everything ? Mode.values() : new Mode[] {Mode.TEXT, Mode.OLD_PREPARED}) {
+                for (Corpus part : Corpus.parts(seed, mode.prepares())) {
+                    if (everything || PART.contains(part.name())) {
+                        comparison.run(mode, part);
+                        cluster.assertEnginesEqual();
+                    }
+                }
+            }
+            List<String> differences = comparison.differences();
+            int statements = comparison.statements();
+            log.info("seed={} statements={} differences={}", seed, statements, differences.size());
+            assertThat(differences.stream().limit(DIFFERENCES_SHOWN).toList())
+                    .as("%d differences in %d statements, seed %d", differences.size(), statements, seed)
+                    .isEmpty();
+        }
+    }
+}

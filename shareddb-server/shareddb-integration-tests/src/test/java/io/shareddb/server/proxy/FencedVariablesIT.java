@@ -1,0 +1,53 @@
+package io.shareddb.server.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.replication.engine.EngineUnderTest;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Variables by which a session could leave the log. */
+class FencedVariablesIT {
+    @TempDir
+    static Path directory;
+
+    @Test
+    void sessionMayNameTheValueThatTheyHaveAndIsClosedAfterAnother() throws Exception {
+        List<String> allowed = new ArrayList<>(List.of(
+                "SET sql_log_bin=1",
+                "SET sql_log_bin=ON, binlog_format=ROW",
+                "SET SESSION binlog_format='row'",
+                "SET @@session.sql_log_bin=DEFAULT"));
+        if (EngineUnderTest.isMySql()) {
+            allowed.remove(3); // it has no default there
+            allowed.addAll(List.of("SET gtid_next=AUTOMATIC", "SET @@session.session_track_gtids=OWN_GTID"));
+        }
+        try (ProxyEngine engine = ProxyEngine.started(directory);
+                TestProxy leader = TestProxy.leading(engine);
+                TestProxy follower = TestProxy.following(leader, engine)) {
+            for (TestProxy proxy : List.of(leader, follower)) {
+                try (Connection client = proxy.connect();
+                        Statement statement = client.createStatement()) {
+                    String session = ProxyEngine.value(client, "SELECT CONNECTION_ID()");
+                    for (String sql : allowed) {
+                        statement.execute(sql);
+                        assertThat(ProxyEngine.value(client, "SELECT CONNECTION_ID()"))
+                                .as(sql)
+                                .isEqualTo(session);
+                    }
+                    statement.execute("SET @off = 'SET sql_log_bin=0'");
+                    statement.execute("PREPARE roundabout FROM @off");
+                    assertThatThrownBy(() -> statement.execute("EXECUTE roundabout"))
+                            .hasMessageContaining("sql_log_bin");
+                    assertThatThrownBy(() -> statement.execute("SELECT 1")).isInstanceOf(java.sql.SQLException.class);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package io.shareddb.server.proxy;
+
+import io.shareddb.junit.SharedDbTest;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/** Runs a class on the shared cluster in this JVM, whose root has the password of {@link ProxyEngine}. */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+@SharedDbTest(settings = "DB_INIT_PASS=" + ProxyEngine.PASSWORD)
+@interface OnEmbeddedCluster {}

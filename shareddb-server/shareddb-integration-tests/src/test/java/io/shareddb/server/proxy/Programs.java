@@ -1,0 +1,42 @@
+package io.shareddb.server.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.internal.Processes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Client programs of the machine. */
+final class Programs {
+    private Programs() {}
+
+    /** Fails unless {@code command} succeeds, which shows that a program or library is installed. */
+    static void require(String... command) {
+        assertThat(Processes.succeed(command))
+                .as("this test needs a tool that is missing: %s", String.join(" ", command))
+                .isTrue();
+    }
+
+    /** @param output what it wrote, errors too */
+    record Result(int exit, String output) {}
+
+    /** Runs {@code command} on {@code input} until it ends, for a minute at most; files go to {@code directory}. */
+    static Result execute(Path directory, String input, List<String> command) throws IOException, InterruptedException {
+        Path in = Files.writeString(directory.resolve("input.txt"), input, StandardCharsets.UTF_8);
+        Path out = directory.resolve("output.txt");
+        Process process = new ProcessBuilder(command)
+                .redirectInput(in.toFile())
+                .redirectOutput(out.toFile())
+                .redirectErrorStream(true)
+                .start();
+        if (!process.waitFor(60, TimeUnit.SECONDS)) {
+            process.destroyForcibly();
+            throw new AssertionError(command.get(0) + " does not end: " + Files.readString(out));
+        }
+        return new Result(process.exitValue(), Files.readString(out));
+    }
+}

@@ -1,0 +1,25 @@
+package io.shareddb.junit;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.OptionalInt;
+
+/** Runs the operator of one {@link TestNode}. */
+interface Operator {
+    /** Starts the operator with the given environment variables, and returns before it is ready. */
+    void start(Map<String, String> environment) throws IOException;
+
+    /** Stops the operator and its engine gracefully, and returns when both have ended. Idempotent. */
+    void stop();
+
+    /** Sends SIGKILL to the operator and its engine, and returns when both have ended. */
+    void kill();
+
+    /** Returns the exit code of the last process that ended without {@link #stop} or {@link #kill}. */
+    default OptionalInt lastExitCode() {
+        return OptionalInt.empty();
+    }
+
+    /** Throws if the operator has failed permanently, so that waiting for it is pointless. */
+    default void requireNotFailed() {}
+}

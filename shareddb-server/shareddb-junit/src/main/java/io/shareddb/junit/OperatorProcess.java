@@ -1,0 +1,180 @@
+package io.shareddb.junit;
+
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.server.config.Setting;
+import io.shareddb.server.layout.NodeLayout;
+import io.shareddb.server.layout.PidFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An operator in a JVM of its own, which is restarted when it ends. Its standard input is a pipe from this JVM, so it
+ * stops when the tests die. Thread-safe.
+ */
+final class OperatorProcess implements Operator {
+    private static final Logger log = LoggerFactory.getLogger(OperatorProcess.class);
+    private static final long RESTART_MILLIS = 300;
+    private static final long STOP_SECONDS = 40;
+
+    /** The exit codes of a graceful stop, SIGKILL and SIGTERM. */
+    private static final Set<Integer> ORDINARY_EXITS = Set.of(0, 137, 143);
+
+    /** The exit code of wrong settings, which a restart cannot repair. */
+    private static final int USAGE_EXIT = 2;
+
+    private static final List<String> TEST_FLAGS = List.of(
+            "-XX:TieredStopAtLevel=1", // halves the processor time of a short-lived JVM
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote", // the class archive cannot hold signed jars, which are slow to verify
+            "-Dio.netty.leakDetection.level=paranoid",
+            "-Dio.netty.leakDetection.targetRecords=0",
+            "-Dio.netty.leakDetection.trackClose=false");
+
+    private final NodeLayout layout;
+    private final Path output;
+    private @Nullable ProcessBuilder wanted; // guarded by this; null while the operator is to stay down
+    private @Nullable Process process; // guarded by this
+    private OptionalInt lastExitCode = OptionalInt.empty(); // guarded by this
+
+    /** @param output receives standard output and standard error */
+    OperatorProcess(NodeLayout layout, Path output) {
+        this.layout = layout;
+        this.output = output;
+    }
+
+    @Override
+    public synchronized void start(Map<String, String> environment) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(command())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+        builder.environment().keySet().removeIf(name -> Setting.ofVariable(name).isPresent());
+        builder.environment().put(Setting.LOG_FILE.name(), layout.operatorLog().toString());
+        builder.environment().putAll(environment);
+        lastExitCode = OptionalInt.empty();
+        wanted = builder;
+        launch(builder);
+    }
+
+    private List<String> command() {
+        String launcher = System.getProperty("shareddb.launcher", "not set");
+        Path jar = Path.of(launcher).toAbsolutePath().normalize();
+        if (!Files.isRegularFile(jar)) {
+            throw new IllegalStateException("shareddb.launcher: " + launcher
+                    + " (expected: a system property that names shareddb-server.jar, for NodeMode.PROCESS)");
+        }
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "@" + jar.resolveSibling("operator.jvm"),
+                "-XX:SharedArchiveFile=" + jar.resolveSibling("shareddb.jsa"), // ignored if it is missing or stale
+                "-Xlog:cds=off",
+                "-Xlog:cds+dynamic=off",
+                "-XX:ErrorFile=" + layout.directory().resolve("operator.crash.%p.log")));
+        command.addAll(TEST_FLAGS);
+        command.addAll(List.of("-jar", jar.toString(), "server", "--stop-with-standard-input"));
+        return command;
+    }
+
+    private void launch(ProcessBuilder builder) throws IOException {
+        Process started = builder.start();
+        process = started;
+        var unused = started.onExit().thenAccept(this::ended);
+    }
+
+    private synchronized void ended(Process ended) {
+        if (wanted == null || ended != process) {
+            return;
+        }
+        int code = ended.exitValue();
+        lastExitCode = OptionalInt.of(code);
+        if (ORDINARY_EXITS.contains(code)) {
+            log.info("{}: the operator ended with exit code {}", name(), code);
+        } else {
+            log.error("{}: the operator ended with exit code {}", name(), code);
+        }
+        if (code != USAGE_EXIT) {
+            CompletableFuture.delayedExecutor(RESTART_MILLIS, TimeUnit.MILLISECONDS)
+                    .execute(() -> restart(ended));
+        }
+    }
+
+    private synchronized void restart(Process ended) {
+        if (wanted != null && ended == process) {
+            try {
+                launch(wanted);
+            } catch (IOException e) {
+                log.error("{}: cannot restart the operator", name(), e);
+            }
+        }
+    }
+
+    @Override
+    public synchronized OptionalInt lastExitCode() {
+        return lastExitCode;
+    }
+
+    @Override
+    public void requireNotFailed() {
+        if (lastExitCode().orElse(0) == USAGE_EXIT) {
+            throw new AssertionError(
+                    name() + " refuses its settings: " + String.join("\n", new LogTail(output).poll()));
+        }
+    }
+
+    @Override
+    public void stop() {
+        Process running = holdDown();
+        if (running == null) {
+            return;
+        }
+        boolean stopped = false;
+        try {
+            running.destroy();
+            Processes.resume(running.isAlive() ? running.pid() : 0); // a failed test may have left it suspended
+            stopped = running.waitFor(STOP_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        kill(running);
+        if (!stopped) {
+            throw new AssertionError(name() + " did not stop within " + STOP_SECONDS + " s and was killed");
+        }
+    }
+
+    @Override
+    public void kill() {
+        Process running = holdDown();
+        if (running != null) {
+            kill(running);
+        }
+    }
+
+    private void kill(Process running) {
+        List<ProcessHandle> children = running.descendants().toList();
+        running.destroyForcibly().onExit().join();
+        children.forEach(ProcessHandle::destroyForcibly);
+        long engine = PidFile.read(layout.enginePid()).orElse(0);
+        if (Processes.mentions(engine, layout.directory())) { // the system reuses process ids
+            Processes.kill(engine);
+        }
+    }
+
+    private synchronized @Nullable Process holdDown() {
+        wanted = null;
+        return process;
+    }
+
+    private String name() {
+        return String.valueOf(layout.directory().getFileName());
+    }
+}

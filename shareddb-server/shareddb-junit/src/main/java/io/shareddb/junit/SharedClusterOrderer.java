@@ -1,0 +1,31 @@
+package io.shareddb.junit;
+
+import java.util.Comparator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.ClassDescriptor;
+import org.junit.jupiter.api.ClassOrderer;
+import org.junit.jupiter.api.ClassOrdererContext;
+
+/**
+ * Orders test classes so that each shared cluster starts once. Classes that use no shared cluster run first. To enable
+ * it, set {@code junit.jupiter.testclass.order.default} to the name of this class.
+ */
+public final class SharedClusterOrderer implements ClassOrderer {
+    /** JUnit creates the instance. */
+    public SharedClusterOrderer() {}
+
+    @Override
+    public void orderClasses(ClassOrdererContext context) {
+        context.getClassDescriptors()
+                .sort(Comparator.comparing(SharedClusterOrderer::cluster)
+                        .thenComparing(type -> type.getTestClass().getName()));
+    }
+
+    private static String cluster(ClassDescriptor type) {
+        return type.findAnnotation(SharedDbTest.class)
+                .filter(annotation -> !annotation.exclusive())
+                .map(annotation -> annotation.mode() + " " + annotation.nodes() + " "
+                        + Stream.of(annotation.settings()).sorted().toList())
+                .orElse("");
+    }
+}

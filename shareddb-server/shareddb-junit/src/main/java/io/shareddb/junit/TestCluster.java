@@ -1,0 +1,403 @@
+package io.shareddb.junit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.junit.internal.Trees;
+import io.shareddb.replication.engine.managed.EngineBinaries;
+import io.shareddb.server.config.Setting;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A real cluster on free ports of 127.0.0.1. Tests get one from {@link SharedDbTest} or from {@link #builder}.
+ *
+ * <p>Every wait ends with an {@link AssertionError} after two minutes, which describes each node. The logs of all nodes
+ * go to SLF4J. Thread-safe.
+ */
+public final class TestCluster implements AutoCloseable {
+    /** The password of {@code root}, unless the setting {@code DB_INIT_PASS} gives another one. */
+    public static final String DEFAULT_PASSWORD = "test-password";
+
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private static final Logger log = LoggerFactory.getLogger(TestCluster.class);
+    private static final int PORTS_PER_NODE = 4;
+
+    private final Path directory;
+    private final boolean ownsDirectory;
+    private final NodeMode mode;
+    private final int size;
+    private final Map<String, String> settings;
+    private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
+    private final List<TestNode> added = new CopyOnWriteArrayList<>();
+    private final Thread shutdownHook = new Thread(this::end, "stop-test-cluster");
+    private volatile boolean closed;
+
+    private TestCluster(Builder builder) throws IOException {
+        ownsDirectory = builder.directory == null;
+        directory = builder.directory == null
+                ? Files.createTempDirectory("shareddb")
+                : Files.createDirectories(builder.directory.toAbsolutePath());
+        mode = builder.mode;
+        size = builder.nodes;
+        settings = new HashMap<>(builder.settings);
+        int first = FreePorts.block(PORTS_PER_NODE * size); // in the order of "shareddb up"
+        StringBuilder peers = new StringBuilder();
+        for (int i = 0; i < size; i++) {
+            peers.append(i == 0 ? "" : ",").append("127.0.0.1:").append(first + 2 * size + 2 * i);
+        }
+        settings.putIfAbsent(Setting.PEERS.name(), peers.toString());
+        settings.putIfAbsent(Setting.CLUSTER_SIZE.name(), String.valueOf(size));
+        for (int i = 0; i < size; i++) {
+            nodes.add(new TestNode(i, directory, mode, settings)
+                    .setPorts(first + i, first + size + i, first + 2 * size + 2 * i));
+        }
+        log.info("test cluster created: nodes={} mode={} directory={}", size, mode, directory);
+        Runtime.getRuntime().addShutdownHook(shutdownHook); // engines would outlive an interrupted run
+    }
+
+    /** Returns a builder for three embedded nodes in a temporary directory. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** Returns the nodes that founded the cluster, including stopped ones. */
+    public List<TestNode> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    /** Returns the founding node at {@code index}, from 0. */
+    public TestNode node(int index) {
+        return nodes.get(index);
+    }
+
+    /** Returns the directory that holds a directory for each node. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** Returns an account with all privileges. */
+    public String user() {
+        return node(0).setting(Setting.DB_USER);
+    }
+
+    /** Returns the password with which {@link #user} was created. */
+    public String password() {
+        return node(0).setting(Setting.DB_INIT_PASS);
+    }
+
+    /** Starts each founding node that is stopped, and returns before the nodes are ready. */
+    public void startNodes() throws IOException {
+        for (TestNode node : nodes) {
+            node.start();
+        }
+    }
+
+    /**
+     * Declares that another program runs the founding nodes on this cluster's directory and ports, as {@code shareddb
+     * up} does. The cluster then observes these nodes, but neither starts nor stops them.
+     */
+    public void attach() {
+        nodes.forEach(TestNode::attach);
+    }
+
+    /** Returns a further node, which joins when the caller starts it. {@link SharedDbTest} removes it after the test. */
+    public synchronized TestNode addNode() {
+        TestNode node =
+                new TestNode(size + added.size(), directory, mode, settings).setPorts(FreePorts.block(PORTS_PER_NODE));
+        added.add(node);
+        return node;
+    }
+
+    /** Waits until a node takes writes, and returns it. */
+    public TestNode leader() {
+        return Poll.value(() -> "a node leads; " + describe(), TIMEOUT, this::findLeader);
+    }
+
+    /** Returns the node that takes writes at this moment, if there is one. */
+    public Optional<TestNode> findLeader() {
+        return running().stream().filter(TestNode::isLeader).findFirst();
+    }
+
+    /**
+     * Returns the running node that follows {@link #leader} in the list of nodes.
+     *
+     * @throws IllegalStateException if only one node runs
+     */
+    public TestNode follower() {
+        TestNode leader = leader();
+        List<TestNode> running = running();
+        if (running.size() < 2) {
+            throw new IllegalStateException("the cluster has no follower: only " + leader + " runs");
+        }
+        return running.get((running.indexOf(leader) + 1) % running.size());
+    }
+
+    /** Transfers leadership to {@link #follower}, and waits until the cluster is healthy. Returns the new leader. */
+    public TestNode switchover() throws IOException {
+        awaitHealthy();
+        TestNode successor = follower();
+        String request = "{\"to\":\"" + successor.name() + "\"}";
+        Poll.until(() -> "the leader can hand over to " + successor + "; " + describe(), TIMEOUT, () -> leader().send(
+                        "POST", "/v1/cluster/switchover?dryRun=true", request)
+                .body()
+                .contains("\"allowed\":true"));
+        HttpResponse<String> answer = leader().send("POST", "/v1/cluster/switchover", request);
+        if (answer.statusCode() / 100 != 2) {
+            throw new AssertionError("the switchover was refused: " + answer.body());
+        }
+        Poll.until(() -> successor + " leads; " + answer.body() + describe(), TIMEOUT, successor::isLeader);
+        awaitHealthy();
+        return successor;
+    }
+
+    /** Waits until one node leads and every running node serves. Clients may write meanwhile. */
+    public void awaitReady() {
+        await("one node leads and all serve", () -> isServing(false));
+    }
+
+    /** Waits until one node leads and every running node serves and has applied everything. Writes must have paused. */
+    public void awaitHealthy() {
+        await("one node leads and all are in sync", () -> isServing(true));
+    }
+
+    private void await(String expected, Callable<Boolean> condition) {
+        Poll.until(() -> expected + "; " + describe(), TIMEOUT, () -> {
+            running().forEach(TestNode::requireNotFailed);
+            return condition.call();
+        });
+    }
+
+    private boolean isServing(boolean inSync) {
+        Set<Long> seqs = new HashSet<>();
+        int leaders = 0;
+        for (TestNode node : running()) {
+            JsonNode status = node.status();
+            String kind = status.path("kind").asText();
+            boolean leads = status.path("state").asText().equals("LEADING");
+            long engine = status.at("/engine/pid").asLong();
+            if (!serves(status)
+                    || (engine > 0 && !Processes.alive(engine)) // the operator has not noticed the end yet
+                    || !(kind.equals("replica") || status.path("votes").asBoolean())
+                    || !(kind.equals("witness") || node.isReady())
+                    || (leads && !node.isLeader())) {
+                return false;
+            }
+            leaders += leads ? 1 : 0;
+            seqs.add(status.path("appliedSeq").asLong());
+            seqs.add(status.path("committedSeq").asLong());
+        }
+        return leaders == 1 && (!inSync || seqs.size() == 1);
+    }
+
+    private static boolean serves(JsonNode status) {
+        return Set.of("LEADING", "FOLLOWING").contains(status.path("state").asText());
+    }
+
+    /**
+     * Waits until the cluster is healthy, and asserts that all engines hold the same rows, definitions and privileges.
+     * The comparison queries each engine directly.
+     */
+    public void assertEnginesEqual() {
+        Map<String, List<String>> differences =
+                Poll.value(() -> "the engines can be compared; " + describe(), TIMEOUT, () -> {
+                    awaitHealthy();
+                    List<String> before = positions();
+                    Map<String, List<String>> found = Engines.differences(contents());
+                    // Reading is not atomic, so a difference counts only if no node has changed meanwhile.
+                    return found.isEmpty() || (isServing(true) && positions().equals(before))
+                            ? Optional.of(found)
+                            : Optional.empty();
+                });
+        if (!differences.isEmpty()) {
+            throw new AssertionError("the engines differ: " + differences + describe());
+        }
+    }
+
+    private List<String> positions() {
+        return running().stream()
+                .map(TestNode::status)
+                .map(status -> status.path("appliedSeq") + " " + status.at("/engine/pid"))
+                .toList();
+    }
+
+    private List<Map<String, String>> contents() throws SQLException {
+        List<Map<String, String>> contents = new ArrayList<>();
+        for (TestNode node : running()) {
+            if (!node.setting(Setting.NODE_KIND).equals("witness")) {
+                try (Connection connection = node.connectEngine()) {
+                    contents.add(Engines.content(connection));
+                }
+            }
+        }
+        return contents;
+    }
+
+    /** Returns each node's own status, one line per node. */
+    public String describe() {
+        return running().stream().map(node -> node + ": " + node.status()).collect(Collectors.joining("\n", "\n", ""));
+    }
+
+    /** Copies what nodes in other processes have logged since the last call to SLF4J. */
+    public void forwardLogs() {
+        nodes.forEach(TestNode::forwardLogs);
+        added.forEach(TestNode::forwardLogs);
+    }
+
+    /** Starts the stopped founding nodes. Removes the added nodes from the cluster, and deletes their files. */
+    void restoreNodes() throws IOException {
+        startNodes();
+        for (TestNode node : added) {
+            Poll.until(() -> node + " is no member; " + describe(), TIMEOUT, () -> remove(node));
+            node.stop();
+            Trees.delete(node.layout().directory());
+            Files.deleteIfExists(directory.resolve(node.layout().directory().getFileName() + ".out"));
+        }
+        added.clear();
+    }
+
+    /** Requests the removal of {@code node}, and tells whether the cluster no longer knows it. */
+    private boolean remove(TestNode node) throws IOException {
+        TestNode leader = leader();
+        if (leader == node) {
+            leader.send("POST", "/v1/cluster/switchover", "{}");
+            return false;
+        }
+        return leader.send("DELETE", "/v1/nodes/" + node.name(), "").statusCode() == 404;
+    }
+
+    private List<TestNode> running() {
+        return List.of(nodes, added).stream()
+                .flatMap(List::stream)
+                .filter(node -> !node.isStopped())
+                .toList();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Ends all nodes, and deletes the directory if it is a temporary one. Idempotent. */
+    @Override
+    public void close() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(shutdownHook);
+        } catch (IllegalStateException shuttingDown) {
+            return; // the hook is running
+        }
+        end();
+    }
+
+    private void end() {
+        closed = true;
+        try {
+            // A graceful stop preserves data, which has no value here, and takes seconds.
+            CompletableFuture.allOf(running().stream()
+                            .filter(node -> !node.isAttached())
+                            .map(node -> CompletableFuture.runAsync(
+                                    mode == NodeMode.PROCESS ? node::kill : node::stop,
+                                    task -> new Thread(task, "stop-" + node).start()))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
+            forwardLogs();
+            if (ownsDirectory) {
+                Trees.delete(directory);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot delete " + directory, e);
+        }
+    }
+
+    /**
+     * Configures a {@link TestCluster}. Not thread-safe.
+     *
+     * <p>Two defaults differ from those of a node. {@code LEADER_TIMEOUT} is 10 seconds, so that a busy machine causes
+     * no election. {@code ENGINE_BINARY} is the system property {@code shareddb.engine}, which is a path or the name of
+     * a program on the {@code PATH}. Without that property, the nodes run the packaged MariaDB.
+     */
+    public static final class Builder {
+        private final Map<String, String> settings = new HashMap<>();
+        private int nodes = 3;
+        private NodeMode mode = NodeMode.EMBEDDED;
+        private @Nullable Path directory;
+
+        private Builder() {
+            set(Setting.DB_INIT_PASS, DEFAULT_PASSWORD);
+            set(Setting.LEADER_TIMEOUT, "10s");
+            String engine = System.getProperty("shareddb.engine", "");
+            if (!engine.isEmpty()) {
+                set(Setting.ENGINE_BINARY, EngineBinaries.find(engine).server().toString());
+            }
+        }
+
+        /** Sets the number of founding nodes, from 1 to 9. */
+        public Builder nodes(int count) {
+            if (count < 1 || count > 9) {
+                throw new IllegalArgumentException("nodes: " + count + " (expected: 1 to 9)");
+            }
+            nodes = count;
+            return this;
+        }
+
+        /** Sets where the operators run. */
+        public Builder mode(NodeMode nodeMode) {
+            mode = nodeMode;
+            return this;
+        }
+
+        /** Keeps the nodes' files in {@code path}, which the cluster does not delete. */
+        public Builder directory(Path path) {
+            directory = path;
+            return this;
+        }
+
+        /** Sets a setting of every node. */
+        public Builder set(Setting setting, String value) {
+            settings.put(setting.name(), value);
+            return this;
+        }
+
+        /** Returns a cluster whose nodes are stopped, so that the caller can configure and start each one. */
+        public TestCluster build() throws IOException {
+            return new TestCluster(this);
+        }
+
+        /** Starts a cluster, and waits until it is healthy. The caller closes it. */
+        public TestCluster start() throws IOException {
+
+            TestCluster cluster = build();
+            try {
+                cluster.startNodes();
+                cluster.awaitHealthy();
+            } catch (IOException | RuntimeException | AssertionError e) {
+                cluster.close();
+                throw e;
+            }
+
+            return cluster;
+        }
+    }
+}

@@ -1,0 +1,350 @@
+package io.shareddb.junit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Processes;
+import io.shareddb.server.config.Setting;
+import io.shareddb.server.layout.ClusterSecretFile;
+import io.shareddb.server.layout.NodeLayout;
+import io.shareddb.server.layout.PidFile;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.slf4j.LoggerFactory;
+
+/** One node of a {@link TestCluster}: an operator and its engine. Thread-safe. */
+public final class TestNode {
+    private static final Duration HTTP_TIMEOUT = Duration.ofSeconds(3);
+    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final HttpClient HTTP = HttpClient.newBuilder()
+            .connectTimeout(HTTP_TIMEOUT)
+            .version(HttpClient.Version.HTTP_1_1)
+            .build();
+
+    private enum Lifecycle {
+        STOPPED,
+        STARTED,
+        /** Another program, such as {@code shareddb up}, runs the operator. */
+        ATTACHED
+    }
+
+    private final int index;
+    private final Path clusterDirectory;
+    private final NodeLayout layout;
+    private final Map<String, String> environment;
+    private final Operator operator;
+    private final List<LogTail> logs;
+    private volatile Lifecycle lifecycle = Lifecycle.STOPPED;
+
+    TestNode(int index, Path clusterDirectory, NodeMode mode, Map<String, String> settings) {
+        String name = "node" + (index + 1);
+        Path output = clusterDirectory.resolve(name + ".out");
+        this.index = index;
+        this.clusterDirectory = clusterDirectory;
+        this.layout = new NodeLayout(clusterDirectory.resolve(name));
+        this.environment = new ConcurrentHashMap<>(settings);
+        this.operator = mode == NodeMode.PROCESS ? new OperatorProcess(layout, output) : new EmbeddedOperator();
+        this.logs = List.of(new LogTail(layout.operatorLog()), new LogTail(output));
+        environment.put(Setting.NODE_NAME.name(), name);
+        environment.put(Setting.DATA_DIR.name(), layout.directory().toString());
+    }
+
+    /** Returns the position in {@link TestCluster#nodes}, from 0. */
+    public int index() {
+        return index;
+    }
+
+    /** Returns the name: {@code node1} for index 0, and so on. */
+    public String name() {
+        return setting(Setting.NODE_NAME);
+    }
+
+    /** Returns the address on which the node listens. */
+    public String host() {
+        return setting(Setting.BIND_ADDRESS);
+    }
+
+    /** Returns the port for MySQL clients. */
+    public int mysqlPort() {
+        return Integer.parseInt(setting(Setting.EXT_DB_PORT));
+    }
+
+    /** Returns the port of the management API and the web UI. */
+    public int uiPort() {
+        return Integer.parseInt(setting(Setting.UI_PORT));
+    }
+
+    /** Returns the port on which other nodes call this one. */
+    public int apiPort() {
+        return Integer.parseInt(setting(Setting.API_PORT));
+    }
+
+    /** Returns the URL of the management API, without a trailing slash. */
+    public String url() {
+        return "http://" + host() + ":" + uiPort();
+    }
+
+    /** Returns the places of the node's files. */
+    public NodeLayout layout() {
+        return layout;
+    }
+
+    /** Changes a setting for the next {@link #start}. An empty value selects the default. */
+    public TestNode set(Setting setting, String value) {
+        return setEnvironment(setting.name(), value);
+    }
+
+    /** Sets an environment variable of the operator's process for the next {@link #start}. */
+    public TestNode setEnvironment(String name, String value) {
+        environment.put(name, value);
+        return this;
+    }
+
+    /** Sets the four ports for the next {@link #start} to {@code first} and the three that follow it. */
+    public TestNode setPorts(int first) {
+        return setPorts(first, first + 1, first + 2);
+    }
+
+    TestNode setPorts(int mysql, int ui, int api) {
+        return set(Setting.EXT_DB_PORT, String.valueOf(mysql))
+                .set(Setting.UI_PORT, String.valueOf(ui))
+                .set(Setting.API_PORT, String.valueOf(api))
+                .set(Setting.RAFT_PORT, String.valueOf(api + 1));
+    }
+
+    /** Returns a copy of the operator's settings and other environment variables. */
+    public Map<String, String> environment() {
+        return Map.copyOf(environment);
+    }
+
+    String setting(Setting setting) {
+        String value = environment.getOrDefault(setting.name(), "");
+        return value.isEmpty() ? setting.defaultText() : value;
+    }
+
+    /**
+     * Starts the node unless it runs, and returns before it is ready.
+     *
+     * @throws IOException if its directory or a port is not available
+     */
+    public synchronized TestNode start() throws IOException {
+        if (lifecycle == Lifecycle.STOPPED) {
+            Files.createDirectories(layout.directory());
+            if (setting(Setting.CLUSTER_SECRET).isEmpty()) {
+                Path secret = ClusterSecretFile.findOrMake(clusterDirectory);
+                set(Setting.CLUSTER_SECRET_FILE, secret.toString());
+            }
+            operator.start(environment());
+            lifecycle = Lifecycle.STARTED;
+        }
+        return this;
+    }
+
+    /** Stops the node gracefully, and returns when it has ended. A leader hands its role over first. Idempotent. */
+    public void stop() {
+        end(operator::stop);
+    }
+
+    /**
+     * Sends SIGKILL to the operator and the engine. The node stays down until {@link #start}.
+     *
+     * @throws IllegalStateException unless the mode is {@link NodeMode#PROCESS}
+     */
+    public void kill() {
+        end(operator::kill);
+    }
+
+    private synchronized void end(Runnable how) {
+        if (lifecycle == Lifecycle.ATTACHED) {
+            throw new IllegalStateException("cannot end " + name() + ": another program runs it");
+        }
+        if (lifecycle == Lifecycle.STARTED) {
+            how.run();
+            lifecycle = Lifecycle.STOPPED;
+        }
+        forwardLogs();
+    }
+
+    /** Sends SIGKILL to the engine, and returns when it has ended. The operator then restarts it. */
+    public void killEngine() {
+        Processes.kill(enginePid());
+    }
+
+    void attach() {
+        lifecycle = Lifecycle.ATTACHED;
+    }
+
+    boolean isAttached() {
+        return lifecycle == Lifecycle.ATTACHED;
+    }
+
+    boolean isStopped() {
+        return lifecycle == Lifecycle.STOPPED;
+    }
+
+    void requireNotFailed() {
+        operator.requireNotFailed();
+    }
+
+    void forwardLogs() {
+        logs.forEach(tail -> tail.forwardTo(LoggerFactory.getLogger("io.shareddb.junit." + name())));
+    }
+
+    /** Returns the id of the operator's process, or 0 if it does not run. For an embedded node, this is the JVM's. */
+    public long operatorPid() {
+        return livePid(layout.operatorPid());
+    }
+
+    /** Returns the id of the engine's process, or 0 if it does not run. */
+    public long enginePid() {
+        return livePid(layout.enginePid());
+    }
+
+    private static long livePid(Path file) {
+        long pid = PidFile.read(file).orElse(0);
+        return pid > 0 && Processes.alive(pid) ? pid : 0;
+    }
+
+    /** Returns the exit code with which the operator's process last ended since {@link #start}, if it has. */
+    public OptionalInt lastExitCode() {
+        return operator.lastExitCode();
+    }
+
+    /** Opens a client connection without TLS. An empty {@code database} selects none. The caller closes it. */
+    public Connection connect(String database) throws SQLException {
+        return connect(database, "");
+    }
+
+    /** As {@link #connect(String)}, with options of Connector/J that each begin with {@code &}. */
+    public Connection connect(String database, String options) throws SQLException {
+        return connect(host(), mysqlPort(), database, options);
+    }
+
+    /** Opens a connection to the engine that bypasses the operator. A write on it can make the node diverge. */
+    public Connection connectEngine() throws SQLException {
+        JsonNode port = status().at("/engine/port");
+        if (port.isMissingNode()) {
+            throw new SQLException(name() + " reports no engine", "08001");
+        }
+        return connect("127.0.0.1", port.asInt(), "", "");
+    }
+
+    private Connection connect(String host, int port, String database, String options) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:mysql://" + host + ":" + port + "/" + database
+                        + "?sslMode=DISABLED&allowPublicKeyRetrieval=true&connectTimeout=30000&socketTimeout=30000"
+                        + options,
+                setting(Setting.DB_USER),
+                setting(Setting.DB_INIT_PASS));
+    }
+
+    /** Executes {@code statements} in order on one new client connection. */
+    public void execute(String... statements) throws SQLException {
+        try (Connection connection = connect("");
+                Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    /** Returns the node's own entry in {@code GET /v1/cluster}, or a missing node if it does not answer. */
+    public JsonNode status() {
+        try {
+            for (JsonNode node :
+                    JSON.readTree(send("GET", "/v1/cluster", "").body()).path("nodes")) {
+                if (node.path("name").asText().equals(name())
+                        && node.path("mysql").asText().endsWith(":" + mysqlPort())) {
+                    return node;
+                }
+            }
+            return MissingNode.getInstance();
+        } catch (IOException e) {
+            return MissingNode.getInstance();
+        }
+    }
+
+    /** Returns the state, such as {@code LEADING} or {@code FOLLOWING}, or an empty text without an answer. */
+    public String state() {
+        return status().path("state").asText();
+    }
+
+    /** Returns the node's explanation of its state, which is empty while all is well. */
+    public String reason() {
+        return status().path("reason").asText();
+    }
+
+    /** Tells whether the node answers reads, as {@code /readyz} does. */
+    public boolean isReady() {
+        return httpStatus("/readyz") == 200;
+    }
+
+    /** Tells whether the node leads and takes writes, as {@code /primary} does. */
+    public boolean isLeader() {
+        return httpStatus("/primary") == 200;
+    }
+
+    /**
+     * Waits until {@link #status} satisfies {@code condition}.
+     *
+     * @param expected describes the condition for the error
+     * @throws AssertionError after two minutes
+     */
+    public void await(String expected, Predicate<JsonNode> condition) {
+        Poll.until(
+                () -> name() + " " + expected + "; " + status(), TestCluster.TIMEOUT, () -> condition.test(status()));
+    }
+
+    /** Returns the status code of {@code GET path}, or 0 if the node does not answer. */
+    public int httpStatus(String path) {
+        try {
+            return send("GET", path, "").statusCode();
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    /**
+     * Calls the management API as an administrator.
+     *
+     * @param json the body, or an empty text
+     * @throws IOException without an answer to a {@code GET} in 3 seconds, or to another method in 30
+     */
+    public HttpResponse<String> send(String method, String path, String json) throws IOException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url() + path))
+                .timeout(method.equals("GET") ? HTTP_TIMEOUT : HTTP_TIMEOUT.multipliedBy(10))
+                .header(
+                        "Authorization",
+                        "Bearer " + Files.readString(layout.apiToken()).strip())
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(json))
+                .build();
+        try {
+            return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted during " + request, e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return name();
+    }
+}

@@ -1,0 +1,146 @@
+package io.shareddb.junit.internal;
+
+import io.shareddb.replication.engine.sql.Content;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32;
+
+/** Compares the contents of engines over direct connections. Stateless. */
+public final class Engines {
+    private static final String TABLES = """
+            SELECT CONCAT('`', REPLACE(table_schema, '`', '``'), '`.`', REPLACE(table_name, '`', '``'), '`')
+            FROM information_schema.tables
+            WHERE table_type = 'BASE TABLE'
+            AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
+            ORDER BY 1
+            """;
+    private static final String ACCOUNTS = """
+            SELECT CONCAT(QUOTE(User), '@', QUOTE(Host)) FROM mysql.user WHERE Host <> '' AND User NOT IN
+            ('mariadb.sys', 'mysql.sys', 'mysql.session', 'mysql.infoschema', 'shareddb_operator', 'PUBLIC')
+            """;
+    private static final List<String> DEFINITIONS = List.of(
+            "SELECT CONCAT('trigger ', trigger_schema, '.', trigger_name), CONCAT_WS('|', event_manipulation, action_timing,"
+                    + " action_statement, definer) FROM information_schema.triggers WHERE trigger_schema <> 'sys'",
+            "SELECT CONCAT(routine_type, ' ', routine_schema, '.', routine_name), CONCAT_WS('|', routine_definition, definer,"
+                    + " dtd_identifier) FROM information_schema.routines WHERE routine_schema NOT IN ('sys', 'mysql')",
+            "SELECT CONCAT('view ', table_schema, '.', table_name), CONCAT_WS('|', view_definition, definer) FROM"
+                    + " information_schema.views WHERE table_schema NOT IN ('sys', 'mysql')",
+            "SELECT CONCAT('column ', table_schema, '.', table_name, '.', column_name), CONCAT_WS('|', ordinal_position,"
+                    + " column_type, is_nullable, column_default, collation_name, extra) FROM information_schema.columns WHERE"
+                    + " table_schema NOT IN " + Content.SYSTEM,
+            "SELECT CONCAT_WS('.', 'index', table_schema, table_name, index_name, seq_in_index),"
+                    + " CONCAT_WS('|', column_name, non_unique, sub_part) FROM information_schema.statistics"
+                    + " WHERE table_schema NOT IN " + Content.SYSTEM,
+            "SELECT CONCAT('event ', event_schema, '.', event_name),"
+                    + " CONCAT_WS('|', event_definition, interval_value, interval_field) FROM information_schema.events");
+    private static final Pattern NUMBERED = Pattern.compile("(?m)^ +([`\"].+?[`\"]) .* AUTO_INCREMENT");
+    private static final Pattern COUNTER = Pattern.compile("(?m)^\\).*? AUTO_INCREMENT=(\\d+)");
+
+    private Engines() {}
+
+    /** Returns the clients' accounts as {@code 'user'@'host'}. */
+    public static List<String> accounts(Statement statement) throws SQLException {
+        return column(statement, ACCOUNTS);
+    }
+
+    /** Checksums of all tables, rights of all accounts, and definitions, each under a name that says what it is. */
+    public static Map<String, String> content(Connection connection) throws SQLException {
+        Map<String, String> content = new TreeMap<>();
+        try (Statement statement = connection.createStatement()) {
+            for (String table : column(statement, TABLES)) {
+                String definition = secondColumn(statement, "SHOW CREATE TABLE " + table);
+                content.put("table " + table, checksum(statement, table, definition));
+                if (hasCounterBehindRows(statement, table, definition)) {
+                    content.put("counter of " + table, "would repeat an id");
+                }
+            }
+            for (String account : accounts(statement)) {
+                content.put(
+                        "rights of " + account,
+                        column(statement, "SHOW GRANTS FOR " + account).toString());
+            }
+            for (String definitions : DEFINITIONS) {
+                try (ResultSet rows = statement.executeQuery(definitions)) {
+                    while (rows.next()) {
+                        content.put(rows.getString(1), rows.getString(2));
+                    }
+                }
+            }
+        }
+        return content;
+    }
+
+    /** {@code CHECKSUM TABLE} is not relied on for generated columns, which it need not compute. */
+    private static String checksum(Statement statement, String table, String definition) throws SQLException {
+        if (!definition.contains("GENERATED ALWAYS")) {
+            return secondColumn(statement, "CHECKSUM TABLE " + table);
+        }
+        long sum = 0;
+        try (ResultSet rows = statement.executeQuery("SELECT * FROM " + table)) {
+            while (rows.next()) {
+                CRC32 row = new CRC32();
+                for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+                    row.update(Arrays.toString(rows.getBytes(i)).getBytes(StandardCharsets.US_ASCII));
+                }
+                sum += row.getValue();
+            }
+        }
+        return Long.toString(sum);
+    }
+
+    private static String secondColumn(Statement statement, String sql) throws SQLException {
+        try (ResultSet row = statement.executeQuery(sql)) {
+            row.next();
+            return row.getString(2);
+        }
+    }
+
+    /** Counters themselves may differ: ids that were rolled back are used up on the leader alone. */
+    private static boolean hasCounterBehindRows(Statement statement, String table, String definition)
+            throws SQLException {
+        Matcher numbered = NUMBERED.matcher(definition);
+        Matcher counter = COUNTER.matcher(definition);
+        String next = counter.find() ? counter.group(1) : "1";
+        return numbered.find()
+                && !column(
+                                statement,
+                                "SELECT 1 FROM " + table + " WHERE " + numbered.group(1) + " >= " + next + " LIMIT 1")
+                        .isEmpty();
+    }
+
+    /** Returns the entries in which results of {@link #content} differ, with the value of each engine. */
+    public static Map<String, List<String>> differences(List<Map<String, String>> contents) {
+        Map<String, List<String>> differences = new TreeMap<>();
+        contents.stream()
+                .flatMap(content -> content.keySet().stream())
+                .forEach(name -> differences.put(
+                        name,
+                        contents.stream()
+                                .map(content -> String.valueOf(content.get(name)))
+                                .toList()));
+        differences.values().removeIf(values -> Set.copyOf(values).size() == 1);
+        return differences;
+    }
+
+    /** The first column of each row. */
+    public static List<String> column(Statement statement, String sql) throws SQLException {
+        List<String> values = new ArrayList<>();
+        try (ResultSet rows = statement.executeQuery(sql)) {
+            while (rows.next()) {
+                values.add(rows.getString(1));
+            }
+        }
+        return values;
+    }
+}
