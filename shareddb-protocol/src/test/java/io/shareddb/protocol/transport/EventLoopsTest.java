@@ -49,7 +49,9 @@ class EventLoopsTest {
                 .syncUninterruptibly()
                 .channel();
 
-        var unused = loops.submit(() -> loops.shutdownGracefully(0, 5, TimeUnit.SECONDS));
+        loops.execute(() -> {
+            var unused = loops.shutdownGracefully(0, 5, TimeUnit.SECONDS);
+        });
         loops.terminationFuture().syncUninterruptibly();
 
         assertThat(listening.isOpen()).isFalse();
