@@ -156,7 +156,7 @@ public final class TestNode {
         return this;
     }
 
-    /** Stops the node gracefully, and returns when it has ended. A leader hands its role over first. Idempotent. */
+    /** Stops the node gracefully, and waits for it to exit. A leader hands its role over first. Idempotent. */
     public void stop() {
         end(operator::stop);
     }
@@ -181,7 +181,7 @@ public final class TestNode {
         forwardLogs();
     }
 
-    /** Sends SIGKILL to the engine, and returns when it has ended. The operator then restarts it. */
+    /** Sends SIGKILL to the engine, and waits for it to exit. The operator then restarts it. */
     public void killEngine() {
         Processes.kill(enginePid());
     }
@@ -285,7 +285,7 @@ public final class TestNode {
         return status().path("state").asText();
     }
 
-    /** Returns the node's explanation of its state, which is empty while all is well. */
+    /** Returns the node's explanation of its state, which is empty for a healthy node. */
     public String reason() {
         return status().path("reason").asText();
     }

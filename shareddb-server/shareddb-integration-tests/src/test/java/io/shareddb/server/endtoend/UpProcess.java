@@ -75,7 +75,7 @@ final class UpProcess implements AutoCloseable {
         cluster.awaitHealthy();
     }
 
-    /** Sends SIGTERM, and returns when the command has ended. */
+    /** Sends SIGTERM, and waits for the command to exit. */
     @Override
     public void close() {
         List<ProcessHandle> children = process.descendants().toList();

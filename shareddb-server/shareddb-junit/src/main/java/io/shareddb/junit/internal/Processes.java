@@ -12,13 +12,13 @@ public final class Processes {
 
     private Processes() {}
 
-    /** Sends SIGKILL, and returns when the process has ended. Does nothing for 0. */
+    /** Sends SIGKILL, and waits for the process to exit. Does nothing for 0. */
     public static void kill(long pid) {
         signal("KILL", pid);
         Poll.until("process " + pid + " is gone", Duration.ofSeconds(10), () -> !alive(pid));
     }
 
-    /** Sends SIGSEGV, and returns when the process has ended. */
+    /** Sends SIGSEGV, and waits for the process to exit. */
     public static void crash(long pid) {
         if (pid > 0) {
             signal("SEGV", pid);
