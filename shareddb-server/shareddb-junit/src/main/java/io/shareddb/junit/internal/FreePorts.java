@@ -3,37 +3,73 @@ package io.shareddb.junit.internal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Finds free ports below the range that the system assigns to outgoing connections. Thread-safe. */
+/**
+ * Finds free ports below the range that the system assigns to outgoing connections. Thread-safe.
+ *
+ * <p>A stopped node must find its ports free again. A JVM therefore hands out each port once, and claims a range of
+ * ports against other JVMs by listening on the first port of that range until it exits.
+ */
 public final class FreePorts {
     private static final int LOWEST = 15_000;
-    private static final int COUNT = 16_000;
+    private static final int END = 31_000;
+    private static final int RANGE = 500;
 
-    /** Ports are handed out in order, so a stopped node keeps its ports. Each JVM begins at another place. */
-    private static int next = (int) (ProcessHandle.current().pid() * 1_009 % COUNT); // guarded by the class
+    // All guarded by the class.
+    private static final List<ServerSocket> claims = new ArrayList<>();
+    private static int next;
+    private static int rangeEnd;
+    private static int reused;
 
     private FreePorts() {}
 
-    /** Returns the first of {@code count} consecutive free ports. */
+    /** Returns the first of {@code count} consecutive free ports; {@code count} is 1 to 499. */
     public static synchronized int block(int count) {
-        for (int tried = 0; tried < COUNT; tried += count) {
-            int first = next + count > COUNT ? 0 : next;
-            next = first + count;
-            if (allFree(LOWEST + first, count)) {
-                return LOWEST + first;
+        for (int tried = 0; tried < END - LOWEST; tried += count) {
+            if (next + count > rangeEnd) {
+                int start = nextRange();
+                next = start + 1;
+                rangeEnd = start + RANGE;
+            }
+            int first = next;
+            next += count;
+            if (allFree(first, count)) {
+                return first;
             }
         }
-        throw new AssertionError("no " + count + " consecutive free ports from " + LOWEST + " to " + (LOWEST + COUNT));
+        throw new AssertionError("no " + count + " consecutive free ports from " + LOWEST + " to " + END);
+    }
+
+    /** Claims a new range. If all ranges are claimed, this JVM reuses its own, the oldest first. */
+    private static int nextRange() {
+        for (int start = LOWEST; start < END; start += RANGE) {
+            try {
+                claims.add(listen(start));
+                return start;
+            } catch (IOException claimed) {
+                // This JVM or another one has the range.
+            }
+        }
+        if (claims.isEmpty()) {
+            throw new AssertionError("other processes have claimed all ports from " + LOWEST + " to " + END);
+        }
+        return claims.get(reused++ % claims.size()).getLocalPort();
     }
 
     private static boolean allFree(int first, int count) {
         for (int port = first; port < first + count; port++) {
             try {
-                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+                listen(port).close();
             } catch (IOException e) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static ServerSocket listen(int port) throws IOException {
+        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     }
 }
