@@ -10,6 +10,7 @@ import javax.sql.DataSource;
 
 /** An empty database for one test, which {@link SharedDbTest} creates and drops. Thread-safe. */
 public final class TestDatabase implements AutoCloseable {
+    private static final int ER_LOCK_WAIT_TIMEOUT = 1205;
     private static final AtomicInteger created = new AtomicInteger();
 
     private final TestCluster cluster;
@@ -72,7 +73,13 @@ public final class TestDatabase implements AutoCloseable {
         try (Connection connection = cluster.leader().connect("");
                 Statement statement = connection.createStatement()) {
             SharedCluster.endSessions(statement, "db = '" + name + "'");
+            statement.execute("SET lock_wait_timeout = 30");
             statement.execute("DROP DATABASE IF EXISTS " + name);
+        } catch (SQLException e) {
+            if (e.getErrorCode() == ER_LOCK_WAIT_TIMEOUT) {
+                throw new SQLException("cannot drop " + name + ": the test left a transaction or a lock open on it", e);
+            }
+            throw e;
         }
     }
 }
