@@ -176,16 +176,21 @@ public final class TestCluster implements AutoCloseable {
 
     /** Waits until one node leads and every running node serves. Clients may write meanwhile. */
     public void awaitReady() {
-        await("one node leads and all serve", () -> isServing(false));
+        await("one node leads and all serve", TIMEOUT, () -> isServing(false));
     }
 
     /** Waits until one node leads and every running node serves and has applied everything. Writes must have paused. */
     public void awaitHealthy() {
-        await("one node leads and all are in sync", () -> isServing(true));
+        awaitHealthy(TIMEOUT);
     }
 
-    private void await(String expected, Callable<Boolean> condition) {
-        Poll.until(() -> expected + "; " + describe(), TIMEOUT, () -> {
+    /** Waits like {@link #awaitHealthy()}, for a test whose nodes may need more than two minutes. */
+    public void awaitHealthy(Duration timeout) {
+        await("one node leads and all are in sync", timeout, () -> isServing(true));
+    }
+
+    private void await(String expected, Duration timeout, Callable<Boolean> condition) {
+        Poll.until(() -> expected + "; " + describe(), timeout, () -> {
             running().forEach(TestNode::requireNotFailed);
             return condition.call();
         });

@@ -32,6 +32,8 @@ import org.slf4j.LoggerFactory;
  * history and the nodes' files stay.
  */
 final class ChaosRun {
+    private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(4);
+
     private static final Logger log = LoggerFactory.getLogger(ChaosRun.class);
 
     private static final Duration RECOVERED = Duration.ofMinutes(3);
@@ -92,7 +94,7 @@ final class ChaosRun {
             cluster.startNodes();
             report.say("kinds", ids(settings.kinds().stream().filter(machines::can)));
             report.say("not possible here", ids(settings.kinds().stream().filter(kind -> !machines.can(kind))));
-            machines.cluster().awaitHealthy();
+            machines.cluster().awaitHealthy(SYNC_TIMEOUT);
             endNanos = System.nanoTime() + settings.duration().toNanos();
             int round = 0;
             while (more() && report.violations().isEmpty()) {
@@ -179,7 +181,7 @@ final class ChaosRun {
                 return true;
             }
         });
-        machines.cluster().awaitHealthy();
+        machines.cluster().awaitHealthy(SYNC_TIMEOUT);
     }
 
     private void fault(Machines machines, String database, History history, Fault fault)
@@ -279,7 +281,7 @@ final class ChaosRun {
     /** All engines hold the same, and it is what clients were told. */
     private void check(Machines machines, String database, History history, List<Workload> workloads)
             throws IOException, SQLException, InterruptedException {
-        machines.cluster().awaitHealthy();
+        machines.cluster().awaitHealthy(SYNC_TIMEOUT);
         Map<String, String> first = content(machines, 0);
         for (int node = 1; node < machines.cluster().nodes().size(); node++) {
             Map<String, String> other = content(machines, node);
