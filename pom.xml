@@ -75,6 +75,7 @@
     <test.tags.excluded>mysql</test.tags.excluded> <!-- tests that need the other engine -->
     <test.engine/> <!-- mariadbd or mysqld, as a path or a name on the PATH; empty: the packaged MariaDB -->
     <test.reportSuffix/>
+    <test.lane>1</test.lane> <!-- Maven processes that run integration tests at once need different values -->
     <mysqld>mysqld</mysqld> <!-- the engine of the profiles "mysql" and "compat" -->
     <test.depth>short</test.depth> <!-- short, full or soak: how many schedules and rounds the tests run -->
     <test.timeout>5m</test.timeout> <!-- of each test and each lifecycle method -->
@@ -400,6 +401,8 @@
             <groups>${test.tags}</groups>
             <excludedGroups>${test.tags.excluded}</excludedGroups>
             <reportNameSuffix>${test.reportSuffix}</reportNameSuffix>
+            <summaryFile>${project.build.directory}/failsafe-reports/summary-${test.lane}.xml</summaryFile>
+            <tempDir>failsafe-${test.lane}</tempDir>
             <!-- The optimising compiler would take a fifth of the processor time away from nodes and engines. -->
             <argLine>${test.jvm.args} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m</argLine>
             <trimStackTrace>false</trimStackTrace>
