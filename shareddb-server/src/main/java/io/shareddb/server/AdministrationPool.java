@@ -1,9 +1,12 @@
 package io.shareddb.server;
 
+import com.mysql.cj.jdbc.MysqlDataSource;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.DataSourceFactory;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,24 +25,28 @@ final class AdministrationPool implements DataSourceFactory {
     public Connections open(String host, int port, Credentials account) {
         HikariConfig config = new HikariConfig();
         config.setPoolName("administration-" + port);
-        config.setJdbcUrl("jdbc:mysql://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port + "/");
-        config.setUsername(account.user());
-        config.setPassword(account.password());
+        config.setDataSource(source(host, port, account));
         config.setMaximumPoolSize(MAX_CONNECTIONS);
         config.setMinimumIdle(0);
         config.setIdleTimeout(IDLE.toMillis());
         config.setConnectionTimeout(WAIT.toMillis());
         config.setInitializationFailTimeout(-1); // the engine may not run yet
         config.setThreadFactory(daemons(port));
-        // Loopback, or a network of the engine and its operator alone: no TLS, which costs a CPU-bound handshake.
-        config.addDataSourceProperty("sslMode", "DISABLED");
-        config.addDataSourceProperty("allowPublicKeyRetrieval", "true");
-        config.addDataSourceProperty("connectTimeout", "3000");
-        // Connector/J would ask for MySQL's own default collation, which MariaDB does not have in every version.
-        config.addDataSourceProperty("connectionCollation", "utf8mb4_general_ci");
-
-        config.addDataSourceProperty("maxAllowedPacket", String.valueOf(MAX_PACKET_BYTES));
         return new Pool(new HikariDataSource(config));
+    }
+
+    /** Given a URL instead, HikariCP would set the login timeout of {@code DriverManager} for the whole JVM. */
+    private static DataSource source(String host, int port, Credentials account) {
+        MysqlDataSource source = new EngineDataSource();
+        source.setUrl("jdbc:mysql://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port + "/"
+                // The network is loopback or private, and a TLS handshake costs processor time.
+                + "?sslMode=DISABLED&allowPublicKeyRetrieval=true&connectTimeout=3000"
+                // Connector/J would ask for MySQL's default collation, which older versions of MariaDB lack.
+                + "&connectionCollation=utf8mb4_general_ci"
+                + "&socketTimeout=" + WAIT.toMillis() + "&maxAllowedPacket=" + MAX_PACKET_BYTES);
+        source.setUser(account.user());
+        source.setPassword(account.password());
+        return source;
     }
 
     private static ThreadFactory daemons(int port) {
@@ -60,6 +67,18 @@ final class AdministrationPool implements DataSourceFactory {
         @Override
         public void close() {
             pool.close();
+        }
+    }
+
+    /** Applies the URL's socket timeout to the login only, because statements may take hours. */
+    private static final class EngineDataSource extends MysqlDataSource {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public Connection getConnection(String user, String password) throws SQLException {
+            Connection connection = super.getConnection(user, password);
+            connection.setNetworkTimeout(Runnable::run, 0);
+            return connection;
         }
     }
 }

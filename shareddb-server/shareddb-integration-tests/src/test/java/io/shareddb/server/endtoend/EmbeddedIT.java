@@ -84,6 +84,9 @@ class EmbeddedIT {
     @Tag(Tags.MARIADB)
     void exampleOfTheModuleWorks() throws Exception {
         assertThat(EmbeddedNode.greet(directory, FreePorts.block(4))).isEqualTo("hello from a node");
+        assertThat(DriverManager.getLoginTimeout())
+                .as("a setting of the whole JVM")
+                .isZero();
     }
 
     private SharedDbNode node(String name, int port, int first) throws IOException {
