@@ -12,6 +12,7 @@ import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.server.config.Setting;
+import io.shareddb.testing.ExpectedLog;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -209,6 +210,7 @@ class ClusterApiIT {
     }
 
     @Test
+    @ExpectedLog("was removed from the cluster")
     void addedNodeJoinsAndLeavesAgain() throws Exception {
         int asked = cluster.follower().index();
         String unused = "127.0.0.1:" + FreePorts.block(1);

@@ -186,13 +186,16 @@ class SelfHealingIT {
         String former = id(away.index());
         long operator = away.operatorPid();
         Processes.stop(operator);
-        List<Path> held = DamagedFiles.segments(away.layout());
-        Path lastHeld = held.get(held.size() - 1).getFileName(); // names are padded indexes of first entries
+
         try (Connection connection = leader.connect("");
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE IF NOT EXISTS load_test");
             statement.execute("CREATE TABLE load_test.large (id INT PRIMARY KEY, v LONGBLOB)");
-            write(connection, 1_500);
+            // The suspended node still receives what waits in its socket, so a later segment must be deleted too.
+            write(connection, 0, 300);
+            List<Path> written = DamagedFiles.segments(leader.layout());
+            Path lastHeld = written.get(written.size() - 1).getFileName(); // names are padded indexes of first entries
+            write(connection, 300, 1_800);
             for (TestNode node : cluster.nodes()) {
                 Poll.until(
                         () -> "old segments are deleted; " + cluster.describe(),
@@ -212,9 +215,9 @@ class SelfHealingIT {
         leader.execute("DROP TABLE load_test.large"); // later tests copy the engine
     }
 
-    private static void write(Connection connection, int rows) throws SQLException {
+    private static void write(Connection connection, int from, int to) throws SQLException {
         try (PreparedStatement insert = connection.prepareStatement("INSERT INTO load_test.large VALUES (?, ?)")) {
-            for (int id = 0; id < rows; id++) {
+            for (int id = from; id < to; id++) {
                 insert.setInt(1, id);
                 insert.setBytes(2, RandomBytes.of(15_000 + id));
                 insert.executeUpdate();
