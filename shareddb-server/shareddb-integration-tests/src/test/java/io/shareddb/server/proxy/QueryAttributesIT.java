@@ -154,7 +154,7 @@ class QueryAttributesIT {
         for (TestProxy proxy : nodes.proxies()) {
             try (CommandClient client = CommandClient.connect(proxy.port(), WANTED, Map.of())) {
                 assertThat(text(client.query("SELECT @@shareddb_consistency", attributes)))
-                        .contains("session");
+                        .contains("node");
                 ErrPacket refused = ErrPacket.read(
                         client.query("SET sql_log_bin = 0", attributes).get(0).buffer());
                 assertThat(refused.number()).isEqualTo(1290);
