@@ -5,6 +5,7 @@ import static io.shareddb.protocol.auth.CachingSha2Password.FULL_AUTHENTICATION;
 import static io.shareddb.protocol.auth.CachingSha2Password.REQUEST_PUBLIC_KEY;
 
 import io.shareddb.protocol.wire.Bytes;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +18,9 @@ final class CachingSha2Server implements ServerExchange {
         PASSWORD_OR_KEY_REQUEST,
         ENCRYPTED_PASSWORD
     }
+
+    /** MySQL has the same limit. The hash takes time and memory in the square of the length. */
+    private static final int MAX_PASSWORD_BYTES = 256;
 
     private final Credential credential;
     private final Nonce nonce;
@@ -79,7 +83,7 @@ final class CachingSha2Server implements ServerExchange {
     }
 
     private CompletionStage<AuthStep> check(Optional<String> password) {
-        if (password.isEmpty()) {
+        if (password.isEmpty() || password.get().getBytes(StandardCharsets.UTF_8).length > MAX_PASSWORD_BYTES) {
             return CompletableFuture.completedFuture(AuthStep.REJECT);
         }
         LoginSecret shown = new LoginSecret.Password(password.get());

@@ -173,4 +173,18 @@ class AuthTest {
                         .toString())
                 .doesNotContain("hidden");
     }
+
+    @Test
+    void overlongPasswordIsRejectedBeforeItIsHashed() {
+        String password = "x".repeat(12_000);
+        Nonce nonce = Nonce.random(new SecureRandom());
+        Credential credential = new Credential.NativeHash(NativePassword.stored(password));
+        ServerExchange exchange =
+                ServerExchange.of(CachingSha2Password.NAME, credential, nonce, true, new AuthWorker(Runnable::run));
+        exchange.onAnswer(CachingSha2Password.answer(password, nonce))
+                .toCompletableFuture()
+                .join();
+        assertThat(exchange.onAnswer(Bytes.of(CachingSha2Password.terminated(password))))
+                .isCompletedWithValue(AuthStep.REJECT);
+    }
 }

@@ -18,6 +18,7 @@ final class AccountStatements {
     private static final int LENGTH = 9;
     private static final byte QUERY_EVENT = 2;
     private static final int READ_BYTES = 4096;
+    private static final int LONGEST_WORD = "privileges".length();
     private static final Set<String> WORDS = Set.of("user", "role", "grant", "revoke", "password", "privileges");
 
     private AccountStatements() {}
@@ -37,9 +38,15 @@ final class AccountStatements {
         if (second + HEADER_BYTES > all.limit() || all.get((int) second + TYPE) != QUERY_EVENT) {
             return false;
         }
-        byte[] text = new byte[Math.min(READ_BYTES, all.limit() - (int) second)];
-        all.get((int) second, text);
-        String lower = new String(text, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
-        return WORDS.stream().anyMatch(lower::contains);
+        long end = Math.min(all.limit(), second + Integer.toUnsignedLong(all.getInt((int) second + LENGTH)));
+        for (int at = (int) second; at < end; at += READ_BYTES - LONGEST_WORD) {
+            byte[] text = new byte[(int) Math.min(READ_BYTES, end - at)];
+            all.get(at, text);
+            String lower = new String(text, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
+            if (WORDS.stream().anyMatch(lower::contains)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

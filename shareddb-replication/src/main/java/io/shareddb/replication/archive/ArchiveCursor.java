@@ -67,6 +67,7 @@ final class ArchiveCursor implements TransactionCursor {
             }
             return true;
         } catch (TimeoutException e) {
+            future.cancel(false);
             return false;
         } catch (ExecutionException e) {
             throw new IllegalStateException("cannot wait for transaction " + seq, e.getCause());

@@ -1,8 +1,10 @@
 package io.shareddb.replication.segment;
 
 import io.shareddb.replication.log.LogCorruptException;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads records in order, while others are written. One thread at a time. */
@@ -44,6 +46,9 @@ public final class SegmentReader {
             Segment current = log.segmentOf(nextIndex);
             if (current == null) {
                 throw deleted(e); // just now
+            }
+            if (!(e instanceof NoSuchFileException || e instanceof EOFException)) {
+                throw e; // too many open files, for example, says nothing about the content
             }
             throw new LogCorruptException(
                     "cannot read entry " + nextIndex + " in " + log.describe(current) + ": " + e, e);

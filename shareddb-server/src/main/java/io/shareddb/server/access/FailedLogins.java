@@ -10,8 +10,9 @@ import java.util.function.LongSupplier;
 /**
  * Slows guessing down: how long a client waits for the news that its password was wrong. The first failure of an
  * account from an address costs {@value #FIRST_MILLIS} ms, each further one twice as much, up to {@value #MAX_MILLIS}
- * ms; a login that succeeds, or {@value #FORGET_MINUTES} minutes without failure, start over. Right passwords never
- * wait. Thread-safe.
+ * ms; a login that succeeds, or {@value #FORGET_MINUTES} minutes without failure, start over. The next attempt waits
+ * for the rest of
+ * that time. Thread-safe.
  */
 public final class FailedLogins {
     static final long FIRST_MILLIS = 100;
@@ -21,7 +22,11 @@ public final class FailedLogins {
 
     private record Key(InetAddress address, String user) {}
 
-    private record Failures(int count, long lastNanos) {}
+    private record Failures(int count, long lastNanos) {
+        Duration delay() {
+            return Duration.ofMillis(Math.min(MAX_MILLIS, FIRST_MILLIS << Math.min(count - 1, 20)));
+        }
+    }
 
     private final LongSupplier nanos;
 
@@ -46,7 +51,14 @@ public final class FailedLogins {
             boolean recent = known != null && now - known.lastNanos() < TimeUnit.MINUTES.toNanos(FORGET_MINUTES);
             return new Failures(recent ? Math.min(known.count() + 1, 30) : 1, now);
         });
-        return Duration.ofMillis(Math.min(MAX_MILLIS, FIRST_MILLIS << Math.min(next.count() - 1, 20)));
+        return next.delay();
+    }
+
+    /** Returns how long the next attempt must wait. A client that hung up early has not served its last delay. */
+    public synchronized Duration remainingDelay(InetAddress address, String user) {
+        Failures known = failures.get(new Key(address, user));
+        Duration left = known == null ? Duration.ZERO : known.delay().minusNanos(nanos.getAsLong() - known.lastNanos());
+        return left.isNegative() ? Duration.ZERO : left;
     }
 
     /** Starts over. */

@@ -44,4 +44,13 @@ class FailedLoginsTest {
         clock.addAndGet(Duration.ofMinutes(10).toNanos());
         assertThat(failures.failed(CLIENT, "root").toMillis()).isEqualTo(100);
     }
+
+    @Test
+    void clientThatHangsUpEarlyWaitsBeforeItsNextAttempt() {
+        failures.failed(CLIENT, "root");
+        clock.addAndGet(Duration.ofMillis(30).toNanos());
+        assertThat(failures.remainingDelay(CLIENT, "root")).hasMillis(70);
+        clock.addAndGet(Duration.ofMillis(80).toNanos());
+        assertThat(failures.remainingDelay(CLIENT, "root")).isZero();
+    }
 }

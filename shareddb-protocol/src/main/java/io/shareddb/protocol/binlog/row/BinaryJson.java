@@ -39,17 +39,24 @@ final class BinaryJson {
     private static final int OPAQUE = 15;
     private static final int DEEPEST = 200;
 
+    /** Entries of a malformed value can share their content, which would make the text grow exponentially. */
+    private static final int MAX_CHARS_PER_BYTE = 16;
+
     private final StringBuilder out = new StringBuilder();
     private int depth;
 
-    private BinaryJson() {}
+    private final long maxLength;
+
+    private BinaryJson(int bytes) {
+        maxLength = (long) MAX_CHARS_PER_BYTE * bytes;
+    }
 
     /** An empty value, which only damaged tables have, is {@code null}. */
     static String text(ByteBuf value) {
         if (!value.isReadable()) {
             return "null";
         }
-        BinaryJson json = new BinaryJson();
+        BinaryJson json = new BinaryJson(value.readableBytes());
         json.value(Fields.readInt1(value), value.slice());
         return json.out.toString();
     }
@@ -84,6 +91,9 @@ final class BinaryJson {
         ByteBuf keys = Fields.readSlice(head, object ? (long) count * (width + 2) : 0);
         out.append(object ? '{' : '[');
         for (int i = 0; i < count; i++) {
+            if (out.length() > maxLength) {
+                throw new MalformedPacketException("JSON whose entries overlap");
+            }
             out.append(i == 0 ? "" : ", ");
             if (object) {
                 ByteBuf key = at(from, number(keys, width));

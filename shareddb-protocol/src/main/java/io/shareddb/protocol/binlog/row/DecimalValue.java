@@ -2,6 +2,7 @@ package io.shareddb.protocol.binlog.row;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.wire.Fields;
+import io.shareddb.protocol.wire.MalformedPacketException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 
@@ -38,6 +39,9 @@ final class DecimalValue {
 
     /** How many bytes a value takes. */
     static int size(int precision, int scale) {
+        if (precision == 0 || scale > precision) {
+            throw new MalformedPacketException("decimal of precision " + precision + " and scale " + scale);
+        }
         return bytes(precision - scale) + bytes(scale);
     }
 

@@ -42,6 +42,9 @@ public final class RowsEvent {
             @Nullable List<@Nullable Object> before,
             @Nullable List<@Nullable Object> after) {}
 
+    /** The flag of an event whose session had {@code foreign_key_checks} off. */
+    public static final int NO_FOREIGN_KEY_CHECKS = 2;
+
     private RowsEvent() {}
 
     /** What an event of {@code type} does; null if it has no rows, or not in a form that can be read alone. */
@@ -59,8 +62,14 @@ public final class RowsEvent {
         return TableMapEvent.readInt6(EventHeader.body(event, checksum));
     }
 
-    /**
-     * Reads the rows of {@code event}, which stays the caller's and unread.
+    /** Tells whether the session that wrote {@code event} had {@code foreign_key_checks} on. */
+    public static boolean checksForeignKeys(ByteBuf event, Checksum checksum) {
+        ByteBuf body = EventHeader.body(event, checksum);
+        Fields.skip(body, 6);
+        return (Fields.readInt2(body) & NO_FOREIGN_KEY_CHECKS) == 0;
+    }
+
+    /** Reads the rows of {@code event}, which stays the caller's and unread.
      *
      * @param table that they are of
      * @param rows hears each
@@ -108,6 +117,7 @@ public final class RowsEvent {
     private record Rows(Kind kind, ByteBuf body, Bits there, Bits thereAfter) {}
 
     private static Rows open(ByteBuf event, Checksum checksum, TableMapEvent table) {
+        Fields.require(event, EventHeader.BYTES);
         int type = EventHeader.type(event);
         Kind kind = kind(type);
         if (kind == null) {
@@ -125,6 +135,9 @@ public final class RowsEvent {
         }
         Bits there = Bits.read(body, (int) count);
         Bits thereAfter = kind == Kind.UPDATE ? Bits.read(body, (int) count) : there;
+        if (there.count() + thereAfter.count() == 0 && body.isReadable()) { // such rows would never consume the body
+            throw new MalformedPacketException("rows of " + table.name() + " without any column");
+        }
         return new Rows(kind, body, there, thereAfter);
     }
 

@@ -3,10 +3,14 @@ package io.shareddb.replication.log.transport;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import java.util.concurrent.TimeUnit;
 
 /** Our end of a connection that we dialled: Hello sent → answered → ours to send on. Event loop only. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which is heard of
 final class Dialler extends SimpleChannelInboundHandler<ByteBuf> {
+    /** The peer's machine may die after it has acknowledged the greeting, and TCP would never notice that. */
+    private static final int HANDSHAKE_SECONDS = 5;
+
     private final NettyLogTransport transport;
     private final Peer peer;
     private boolean accepted;
@@ -20,6 +24,15 @@ final class Dialler extends SimpleChannelInboundHandler<ByteBuf> {
     public void channelActive(ChannelHandlerContext context) {
         // With TLS it waits there until the peer's certificate is found to be good.
         context.writeAndFlush(new Hello(transport.cluster(), transport.self(), peer.id()).frame());
+        context.executor()
+                .schedule(
+                        () -> {
+                            if (!accepted) {
+                                context.close();
+                            }
+                        },
+                        HANDSHAKE_SECONDS,
+                        TimeUnit.SECONDS);
     }
 
     @Override

@@ -208,6 +208,7 @@ public final class NettyLogTransport implements LogTransport {
                 .group(loop)
                 .channel(EventLoops.clientChannel(loop))
                 .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(64 << 10, HIGH_WATER_BYTES))
                 .handler(new ChannelInitializer<Channel>() {
