@@ -1,5 +1,6 @@
 package io.shareddb.server;
 
+import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.server.config.NodeConfig;
 import io.shareddb.server.config.Ports;
 import io.shareddb.server.layout.NodeLayout;
@@ -35,7 +36,7 @@ final class EnginePort {
             return kept.get();
         }
         int port = choose(node.ports());
-        Files.writeString(layout.enginePort(), port + "\n");
+        DurableFiles.write(layout.enginePort(), port + "\n");
         return port;
     }
 

@@ -1,12 +1,12 @@
 package io.shareddb.server;
 
 import io.shareddb.cluster.member.LocalNode;
+import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.folder.Folders;
 import io.shareddb.server.layout.NodeLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +26,7 @@ record RetiredLog(NodeLayout layout) {
         Path place = layout.former().resolve(former.id().value());
         if (!Files.exists(place)) {
             delete();
-            Files.createDirectories(place);
+            DurableFiles.createDirectories(place);
         }
         for (Path directory : new Path[] {layout.log(), layout.archive()}) {
             Path target = place.resolve(directory.getFileName());
@@ -36,7 +36,7 @@ record RetiredLog(NodeLayout layout) {
             if (Files.exists(target)) {
                 Folders.wipe(directory);
             } else {
-                Files.move(directory, target, StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.move(directory, target);
                 logger.info("{} of {} is laid aside in {}", directory.getFileName(), former.id(), place);
             }
         }

@@ -2,6 +2,7 @@ package io.shareddb.api.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.replication.folder.DurableFiles;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -10,7 +11,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +78,7 @@ final class AuditSpool {
         try {
             Path next = file.resolveSibling(file.getFileName() + ".new");
             write(next, entries, StandardOpenOption.TRUNCATE_EXISTING);
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.move(next, file);
         } catch (IOException e) {
             log.warn("audit entries may be recorded twice after a restart: {}", e.toString());
         }

@@ -5,14 +5,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.protocol.auth.Digests;
+import io.shareddb.replication.folder.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
@@ -32,7 +29,7 @@ public final class FileStateStore implements StateStore {
     public FileStateStore(Path directory) {
         this.directory = directory;
         try {
-            Files.createDirectories(directory);
+            DurableFiles.createDirectories(directory);
         } catch (IOException e) {
             throw new StateException("data directory " + directory + ": cannot be made", e);
         }
@@ -63,28 +60,13 @@ public final class FileStateStore implements StateStore {
     @Override
     public synchronized void write(String name, String json) {
         Path file = file(name);
-        Path beside = directory.resolve(name + ".json.new");
+
         try {
             JsonNode content = JSON.readTree(json);
             ObjectNode document = JSON.createObjectNode();
             document.set("content", content);
             document.put("sha256", sum(JSON.writeValueAsString(content)));
-            byte[] bytes = JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(document);
-            try (FileChannel channel = FileChannel.open(
-                    beside,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.TRUNCATE_EXISTING)) {
-                ByteBuffer buffer = ByteBuffer.wrap(bytes);
-                while (buffer.hasRemaining()) {
-                    channel.write(buffer);
-                }
-                channel.force(true);
-            }
-            Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-                channel.force(true); // makes the new name durable
-            }
+            DurableFiles.write(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsString(document));
         } catch (IOException e) {
             throw new StateException(file + ": cannot be written", e);
         }

@@ -1,15 +1,13 @@
 package io.shareddb.server.launcher;
 
+import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.server.launcher.terminal.CommandException;
 import io.shareddb.server.launcher.terminal.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Optional;
-import java.util.Set;
 
 /** The password of the cluster in a directory, readable by its owner alone. Stateless. */
 final class PasswordFile {
@@ -46,11 +44,7 @@ final class PasswordFile {
             return new Password(kept, false);
         }
         String text = given.isEmpty() ? random() : given;
-        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-        Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        try (var channel = Files.newByteChannel(file, options, ownerOnly)) {
-            channel.write(java.nio.ByteBuffer.wrap((text + "\n").getBytes(java.nio.charset.StandardCharsets.UTF_8)));
-        }
+        DurableFiles.write(file, text + "\n");
         return new Password(text, given.isEmpty());
     }
 

@@ -1,18 +1,12 @@
 package io.shareddb.server.layout;
 
 import io.shareddb.cluster.member.ClusterSecret;
+import io.shareddb.replication.folder.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The secret of a cluster that was given none: {@code cluster.secret} in the directory of a node that began alone, or
@@ -35,21 +29,8 @@ public final class ClusterSecretFile {
     public static Path findOrMake(Path directory) throws IOException {
         Path file = directory.resolve(NAME);
         if (!Files.exists(file)) {
-            write(file, ClusterSecret.generate(new SecureRandom()) + "\n");
+            DurableFiles.write(file, ClusterSecret.generate(new SecureRandom()) + "\n");
         }
         return file;
-    }
-
-    /** Whole or not at all: with a part of it a node would be a stranger to the others. */
-    private static void write(Path file, String text) throws IOException {
-        Path draft = file.resolveSibling(NAME + ".new");
-        Files.deleteIfExists(draft);
-        var ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-        Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        try (FileChannel channel = FileChannel.open(draft, options, ownerOnly)) {
-            channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)));
-            channel.force(true);
-        }
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

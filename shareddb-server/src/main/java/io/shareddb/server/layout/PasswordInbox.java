@@ -3,11 +3,10 @@ package io.shareddb.server.layout;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.shareddb.cluster.peer.PasswordRequest;
+import io.shareddb.replication.folder.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -75,13 +74,10 @@ public record PasswordInbox(NodeLayout layout) {
 
     /** Whole or not at all, and the node's even if root writes it. */
     private void write(Path file, Object value) throws IOException {
-        Path next = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(next);
-        Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.write(next, JSON.writeValueAsBytes(value));
-        if (!Files.getOwner(next).equals(Files.getOwner(layout.operatorPid()))) {
-            Files.setOwner(next, Files.getOwner(layout.operatorPid()));
-        }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.write(file, JSON.writeValueAsBytes(value), draft -> {
+            if (!Files.getOwner(draft).equals(Files.getOwner(layout.operatorPid()))) {
+                Files.setOwner(draft, Files.getOwner(layout.operatorPid()));
+            }
+        });
     }
 }

@@ -1,14 +1,12 @@
 package io.shareddb.server.tls;
 
+import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.tls.CertificateMaker;
 import io.shareddb.replication.tls.PemFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
@@ -21,7 +19,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Set;
 
 /**
  * A certificate and its private key in two PEM files.
@@ -121,13 +118,9 @@ public record CertificateFiles(Path certificate, Path key) {
     }
 
     private static void write(Path file, String text, String permissions) throws IOException {
-        Path part = file.resolveSibling(file.getFileName() + ".part");
-        Files.deleteIfExists(part);
-        var allowed = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
-        Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        try (var channel = Files.newByteChannel(part, options, allowed)) {
-            channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)));
-        }
-        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.write(
+                file,
+                text.getBytes(StandardCharsets.US_ASCII),
+                draft -> Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString(permissions)));
     }
 }

@@ -1,5 +1,6 @@
 package io.shareddb.api.backup.store;
 
+import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.folder.Folders;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -7,7 +8,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,12 +32,12 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
 
     /** An empty file; the caller passes it to {@link #add} or deletes it. */
     public Path newFile() throws IOException {
-        return Files.createTempFile(Files.createDirectories(unfinished()), "", "");
+        return Files.createTempFile(DurableFiles.createDirectories(unfinished()), "", "");
     }
 
     /** Makes {@code written} the file of {@code backup}, durably. */
     public void add(Backup backup, Path written) throws IOException {
-        move(written, file(backup));
+        DurableFiles.move(written, file(backup));
         try {
             update(backup);
         } catch (IOException e) {
@@ -48,13 +48,7 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
 
     /** Replaces the manifest. */
     public void update(Backup backup) throws IOException {
-        move(Files.write(newFile(), backup.toJson()), directory.resolve(backup.id() + Backup.MANIFEST));
-    }
-
-    private void move(Path from, Path to) throws IOException {
-        Folders.force(from);
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        Folders.force(directory);
+        DurableFiles.move(Files.write(newFile(), backup.toJson()), directory.resolve(backup.id() + Backup.MANIFEST));
     }
 
     /** Of its disk, also before the directory is made. */

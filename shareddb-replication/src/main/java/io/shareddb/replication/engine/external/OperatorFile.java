@@ -3,12 +3,11 @@ package io.shareddb.replication.engine.external;
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.folder.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
 /**
@@ -30,12 +29,9 @@ public record OperatorFile(Path path) {
 
     /** Whole or not at all. */
     void write(Credentials operator) {
-        Path next = path.resolveSibling(path.getFileName() + ".new");
+
         try {
-            Files.deleteIfExists(next);
-            Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            Files.writeString(next, operator.password() + "\n", StandardCharsets.UTF_8);
-            Files.move(next, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.write(path, operator.password() + "\n");
         } catch (IOException e) {
             throw new EngineException("cannot write " + path + ": " + e.getMessage(), e);
         }
