@@ -25,6 +25,8 @@ public final class CommandStream {
 
     private enum Mode {
         IDLE,
+        /** The next command waits until the sink admits it. */
+        DEFERRED,
         BUSY,
         /** A long command's head was handed out. */
         LARGE_WAITING,
@@ -37,6 +39,15 @@ public final class CommandStream {
 
     /** Hears what the client wants. */
     public interface Sink {
+        /**
+         * Tells whether a command may be buffered. If not, the stream waits for {@link CommandStream#resume}.
+         *
+         * @param bytes how much of the command the stream would hold
+         */
+        default boolean admits(int bytes) {
+            return true;
+        }
+
         /** A whole command, header and body; owned by this method. */
         void command(ByteBuf packet);
 
@@ -100,7 +111,20 @@ public final class CommandStream {
 
     /** Whether so much waits for the command at hand that no more should be read until it is answered. */
     public boolean isFull() {
-        return (mode == Mode.BUSY || mode == Mode.LARGE_WAITING) && buffer.available() > HEAD_BYTES;
+        return mode == Mode.DEFERRED
+                || ((mode == Mode.BUSY || mode == Mode.LARGE_WAITING) && buffer.available() > HEAD_BYTES);
+    }
+
+    /** Tells whether a command was handed out or deferred, and is not answered yet. */
+    public boolean isBusy() {
+        return mode != Mode.IDLE && mode != Mode.CLOSED && mode != Mode.ANSWER; // a client may never answer
+    }
+
+    /** Asks the sink again about a command that it has not admitted. */
+    public void resume() {
+        if (mode == Mode.DEFERRED) {
+            next();
+        }
     }
 
     /** Takes over {@code chunk}. */
@@ -190,7 +214,7 @@ public final class CommandStream {
                     case IDLE -> command();
                     case PASSING, FILE -> pass();
                     case ANSWER -> answer();
-                    case BUSY, LARGE_WAITING, CLOSED -> false;
+                    case DEFERRED, BUSY, LARGE_WAITING, CLOSED -> false;
                 };
             }
         } finally {
@@ -215,6 +239,10 @@ public final class CommandStream {
         }
         if (length > maxPayloadBytes) {
             return broken(ProtocolErrors.tooLarge(maxPayloadBytes));
+        }
+        if (!sink.admits(length > WHOLE_BYTES ? HEAD_BYTES : length)) {
+            mode = Mode.DEFERRED;
+            return false;
         }
         if (length > WHOLE_BYTES) {
             if (buffer.available() < HEADER_BYTES + HEAD_BYTES) {

@@ -3,7 +3,10 @@ package io.shareddb.protocol.wire;
 import static io.shareddb.protocol.wire.CompressedPackets.HEADER_BYTES;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
 
@@ -22,6 +25,8 @@ final class CompressedPacketDecoder extends ByteToMessageDecoder {
     private final Compression compression;
     private int passing; // bytes of a body that is not compressed
     private boolean failed;
+    private boolean requested; // a reader without auto-read has asked for more
+    private boolean paused; // a complete packet waits for the next read request
 
     CompressedPacketDecoder(SequenceCounter sequence, Compression compression) {
         this.sequence = sequence;
@@ -57,6 +62,11 @@ final class CompressedPacketDecoder extends ByteToMessageDecoder {
         if (before > 0 && in.readableBytes() < HEADER_BYTES + length) {
             return; // nothing consumed: called again with more
         }
+        if (before > 0 && !ctx.channel().config().isAutoRead() && !requested) {
+            paused = true; // a few bytes can inflate to 16 MB
+            return;
+        }
+        requested = false;
         sequence.set(number + 1);
         in.skipBytes(HEADER_BYTES);
         if (before == 0) {
@@ -70,5 +80,43 @@ final class CompressedPacketDecoder extends ByteToMessageDecoder {
         } finally {
             bytes.release();
         }
+    }
+
+    /** Unlike the superclass, this decoder does not read more while a packet waits. */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
+        if (paused) {
+            ctx.fireChannelReadComplete();
+        } else {
+            super.channelReadComplete(ctx);
+        }
+    }
+
+    /** Returns the handler that passes read requests to this decoder. It belongs directly above it. */
+    ChannelHandler readRequests() {
+        return new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void read(ChannelHandlerContext ctx) {
+                requested = !ctx.channel().config().isAutoRead();
+                if (paused) {
+                    paused = false;
+                    ChannelHandlerContext own = ctx.pipeline().context(CompressedPacketDecoder.this);
+                    ctx.executor().execute(() -> resume(own));
+                }
+                ctx.read();
+            }
+        };
+    }
+
+    private void resume(ChannelHandlerContext ctx) {
+        if (ctx.isRemoved()) {
+            return;
+        }
+        try {
+            channelRead(ctx, Unpooled.EMPTY_BUFFER);
+        } catch (Exception e) {
+            ctx.fireExceptionCaught(e);
+        }
+        ctx.fireChannelReadComplete();
     }
 }

@@ -35,7 +35,9 @@ public final class CompressedPackets {
     public static SequenceCounter addTo(
             ChannelPipeline pipeline, ChannelHandlerContext above, Compression compression) {
         SequenceCounter sequence = new SequenceCounter();
-        pipeline.addBefore(above.name(), null, new CompressedPacketDecoder(sequence, compression));
+        CompressedPacketDecoder decoder = new CompressedPacketDecoder(sequence, compression);
+        pipeline.addBefore(above.name(), null, decoder);
+        pipeline.addBefore(above.name(), null, decoder.readRequests());
         pipeline.addBefore(above.name(), null, new CompressedPacketEncoder(sequence, compression));
         return sequence;
     }

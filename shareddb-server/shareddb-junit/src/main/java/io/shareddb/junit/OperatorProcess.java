@@ -35,6 +35,8 @@ final class OperatorProcess implements Operator {
 
     private static final List<String> TEST_FLAGS = List.of(
             "-XX:TieredStopAtLevel=1", // halves the processor time of a short-lived JVM
+            "-Xmx96m", // a small heap reveals a missing bound
+            "-XX:MaxDirectMemorySize=128m",
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote", // the class archive cannot hold signed jars, which are slow to verify
             "-Dio.netty.leakDetection.level=paranoid",

@@ -4,7 +4,10 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.replication.engine.StatementPolicy;
 import java.time.Duration;
 
-/** Every error that the proxy itself reports, once. Numbers and words are the engines' where they have them. */
+/**
+ * The errors that the proxy itself reports, with the engines' numbers and words where those exist. An application can
+ * raise any number and SQLSTATE, so errors between nodes are recognised by their whole text.
+ */
 public final class ProxyErrors {
     /** The engine refuses a write since the transaction is read-only. */
     public static final int READ_ONLY_TRANSACTION = 1792;
@@ -160,12 +163,12 @@ public final class ProxyErrors {
     }
 
     public static boolean isNotLeading(ErrPacket error) {
-        return error.number() == NOT_LEADING && NOT_LEADING_STATE.equals(error.sqlState());
+        return error.equals(notLeading());
     }
 
     /** Whether another node says so of what it was asked. */
     public static boolean isOutcomeUnknown(ErrPacket error) {
-        return UNKNOWN_STATE.equals(error.sqlState());
+        return error.equals(outcomeUnknown());
     }
 
     public static ErrPacket rolledBack() {
@@ -198,7 +201,7 @@ public final class ProxyErrors {
 
     /** There was no answer, or another node says that it got none. */
     public static boolean isConnectionLost(ErrPacket error) {
-        return error.number() == CONNECTION_LOST;
+        return error.equals(connectionLost());
     }
 
     public static ErrPacket outcomeUnknown() {
@@ -257,6 +260,16 @@ public final class ProxyErrors {
                 "HY000",
                 "this long execution came without the types of its parameters, and the connection that must execute it has"
                         + " not had them; nothing was executed, prepare the statement again");
+    }
+
+    /** Drivers fall back to client-side prepared statements on this number. */
+    public static ErrPacket sessionMemoryFull(long sessionBytes, long nodeBytes) {
+        return new ErrPacket(
+                1461,
+                "42000",
+                "Shared DB keeps at most " + (sessionBytes >> 20)
+                        + " MB of prepared statements and settings for a session, and " + (nodeBytes >> 20)
+                        + " MB for all sessions (a quarter of the operator's heap); close statements, or raise -Xmx");
     }
 
     public static ErrPacket noDatabase() {

@@ -1,9 +1,9 @@
 package io.shareddb.server.launcher;
 
+import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.server.config.Setting;
 import io.shareddb.server.launcher.ClusterPlan.NodePlan;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ final class OperatorProcess {
 
     /** Starts it. @return completes with the exit code when it ends */
     synchronized CompletableFuture<Integer> start() throws IOException {
-        Files.createDirectories(node.layout().directory());
+        DurableFiles.createDirectories(node.layout().directory());
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' INT HUP; exec \"$@\"", "sh"));
         command.addAll(distribution.operatorCommand(
                 node.layout().directory(), List.of("server", ServerCommand.STOP_WITH_STANDARD_INPUT)));

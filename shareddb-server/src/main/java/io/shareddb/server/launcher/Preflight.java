@@ -1,5 +1,6 @@
 package io.shareddb.server.launcher;
 
+import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.server.launcher.ClusterPlan.NodePlan;
 import io.shareddb.server.launcher.terminal.CommandException;
 import io.shareddb.server.launcher.terminal.ExitCodes;
@@ -23,7 +24,7 @@ final class Preflight {
     /** Makes {@code directory} and tries to write there. */
     static void checkWritable(Path directory) {
         try {
-            Files.createDirectories(directory);
+            DurableFiles.createDirectories(directory);
             Files.delete(Files.createTempFile(directory, "write", ".test"));
         } catch (IOException e) {
             throw new CommandException(

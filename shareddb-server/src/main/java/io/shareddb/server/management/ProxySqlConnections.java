@@ -9,6 +9,7 @@ import io.shareddb.api.endpoint.Caller;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.replication.engine.Credentials;
+import io.shareddb.replication.engine.InternalSessions;
 import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.server.access.ApiLogin;
 import java.io.IOException;
@@ -142,6 +143,8 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         // The answer to a wrong password takes up to five seconds.
         properties.setProperty("connectTimeout", "10000");
         properties.setProperty("connectionCollation", "utf8mb4_general_ci"); // which all engines have
+        properties.setProperty("characterSetResults", "UTF-8"); // otherwise each column comes in its own character set
+        properties.setProperty("sessionVariables", InternalSessions.NO_LIMITS.replace(" ", ""));
         // Statements reach the engine as they are, and values come as the engine writes them, row by row.
         properties.setProperty("defaultFetchSize", String.valueOf(Integer.MIN_VALUE));
         properties.setProperty("netTimeoutForStreamingResults", "0"); // a statement more before each one

@@ -27,9 +27,11 @@ import io.shareddb.server.session.ProxyContext;
 import io.shareddb.server.session.ProxySession;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,9 +56,13 @@ final class Admission implements Authenticator {
         ProxyMetrics metrics = context.metrics();
         metrics.connections.increment();
         ProxyConfig.Limits limits = context.config().limits();
+        Optional<InetAddress> stranger = Optional.of(((InetSocketAddress) channel.remoteAddress()).getAddress())
+                .filter(this::isStranger);
         // peers come on top of the clients, and nobody has said yet which of the two he is
         if (context.sessions().all().size() >= 2L * limits.maxConnections()
-                || context.sessions().unauthenticated() >= limits.maxUnauthenticated()) {
+                || context.sessions().unauthenticated() >= limits.maxUnauthenticated()
+                || (stranger.isPresent()
+                        && !context.sessions().hasRoomForStranger(stranger.get(), limits.maxUnauthenticated()))) {
             metrics.refused.increment();
             channel.pipeline().addLast(new io.netty.channel.ChannelInboundHandlerAdapter() {
                 @Override
@@ -71,7 +77,7 @@ final class Admission implements Authenticator {
         ProxySession opened = new ProxySession(
                 context, context.sessions().nextId(context.cluster().nodeNumber()), channel);
         session = opened;
-        context.sessions().add(opened);
+        context.sessions().add(opened, stranger);
         channel.closeFuture().addListener(closed -> opened.channelClosed());
         String version = context.engine().last().map(LocalEngine::version).orElse(UNKNOWN_VERSION);
         ServerLoginConfig config = new ServerLoginConfig(
@@ -92,6 +98,13 @@ final class Admission implements Authenticator {
                         takeOver(channel, opened);
                     }
                 });
+    }
+
+    /** Tells whether {@code address} belongs to no known client or node. A new node can have such an address. */
+    private boolean isStranger(InetAddress address) {
+        return !address.isLoopbackAddress()
+                && !context.config().clients().allows(address)
+                && context.cluster().otherEndpoints().stream().noneMatch(node -> address.equals(node.getAddress()));
     }
 
     private static void takeOver(Channel channel, ProxySession session) {
@@ -128,7 +141,14 @@ final class Admission implements Authenticator {
         CompletionStage<Optional<Accounts.Entry>> account = cluster.isPresent()
                 ? CompletableFuture.completedFuture(cluster)
                 : (api ? context.accounts().forAnyNode() : context.accounts()).find(attempt.user(), address);
-        return account.thenApply(found -> {
+        CompletableFuture<Boolean> delayed = new CompletableFuture<>();
+        Duration delay = context.failedLogins().remainingDelay(address, attempt.user());
+        if (delay.isZero()) {
+            delayed.complete(true);
+        } else {
+            delayed.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS);
+        }
+        return account.thenCombine(delayed, (found, waited) -> {
             entry = found.orElse(null); // before the event loop goes on
             return found.map(Accounts.Entry::credential);
         });

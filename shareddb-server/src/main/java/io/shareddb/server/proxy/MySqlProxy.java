@@ -27,6 +27,7 @@ import io.shareddb.server.routing.StatementShapes;
 import io.shareddb.server.session.BinlogReaders;
 import io.shareddb.server.session.CrashSuspects;
 import io.shareddb.server.session.IdleWatch;
+import io.shareddb.server.session.NodeMemory;
 import io.shareddb.server.session.ProxyContext;
 import io.shareddb.server.session.ProxySession;
 import io.shareddb.server.session.ReadProgress;
@@ -122,6 +123,7 @@ public final class MySqlProxy implements AutoCloseable {
                 metrics,
                 new StatementStatistics(MAX_DIGESTS, System::currentTimeMillis),
                 sessions,
+                new NodeMemory(Runtime.getRuntime().maxMemory()),
                 new ReadProgress(cluster.history(), config.times().ownWriteWait()),
                 new CrashSuspects(System::nanoTime),
                 pool,

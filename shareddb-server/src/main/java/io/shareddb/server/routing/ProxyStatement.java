@@ -23,6 +23,9 @@ public sealed interface ProxyStatement {
      */
     record Sessions() implements ProxyStatement {}
 
+    /** {@code SHOW SHAREDDB WRITERS}, from other nodes alone: the connections that sessions use for writes. */
+    record Writers() implements ProxyStatement {}
+
     /**
      * {@code SHOW PROCESSLIST}.
      *
@@ -117,6 +120,7 @@ public sealed interface ProxyStatement {
         return switch (tokens.get(2).text()) {
             case "STATUS" -> Optional.of(new ShowStatus());
             case "BARRIER" -> Optional.of(new Barrier());
+            case "WRITERS" -> Optional.of(new Writers());
             case "SESSIONS" -> Optional.of(new Sessions());
             default -> Optional.empty();
         };
@@ -149,7 +153,7 @@ public sealed interface ProxyStatement {
         Token last = tokens.get(tokens.size() - 1);
         boolean alias =
                 tokens.size() == 3 || (tokens.size() == 4 && tokens.get(2).isWord("AS"));
-        return alias ? Optional.of(new Select(name, last.text())) : Optional.empty();
+        return alias ? Optional.of(new Select(name, last.written())) : Optional.empty();
     }
 
     private static Optional<ProxyStatement> assign(List<Token> tokens) {

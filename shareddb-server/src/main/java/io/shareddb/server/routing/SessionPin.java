@@ -1,6 +1,7 @@
 package io.shareddb.server.routing;
 
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * Something that a statement leaves in its engine session and that cannot be made again elsewhere. As long as it is
@@ -76,5 +77,14 @@ public record SessionPin(Reason reason, String name) {
     /** The same where one of two names of a table may lack its database. */
     boolean mayClear(SessionPin other) {
         return clears(other) || (reason == other.reason && (name.endsWith(other.name) || other.name.endsWith(name)));
+    }
+
+    /** Returns an estimate of the heap that {@code pins} occupy in a set, in bytes. */
+    public static long retainedBytes(Set<SessionPin> pins) {
+        long bytes = 0;
+        for (SessionPin pin : pins) {
+            bytes += 128 + pin.name().length();
+        }
+        return bytes;
     }
 }

@@ -2,6 +2,7 @@ package io.shareddb.server.routing;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -14,6 +15,9 @@ public final class SessionReferences {
     private static final String CONNECTION_ID = "CONNECTION_ID";
     private static final String PROCESSLIST = "PROCESSLIST";
     private static final String KILL = "KILL";
+    private static final String IS_USED_LOCK = "IS_USED_LOCK";
+    private static final int MAX_ALIAS_LENGTH = 255;
+    private static final int MAX_REWRITTEN_LENGTH = 4 << 20;
     private static final Pattern FOUND_ROWS = Pattern.compile("(?i)(?=[^;]*+;?\\s*$)[^;]*\\bFOUND_ROWS[(][)]");
 
     /**
@@ -21,13 +25,7 @@ public final class SessionReferences {
      * them.
      */
     private static final Set<String> WITH_IDS_OF_ENGINES = Set.of(
-            "PERFORMANCE_SCHEMA",
-            "SYS",
-            "INNODB_TRX",
-            "INNODB_LOCKS",
-            "INNODB_LOCK_WAITS",
-            "METADATA_LOCK_INFO",
-            "IS_USED_LOCK");
+            "PERFORMANCE_SCHEMA", "SYS", "INNODB_TRX", "INNODB_LOCKS", "INNODB_LOCK_WAITS", "METADATA_LOCK_INFO");
 
     private static final Set<String> AFTER_SELECT_LIST =
             Set.of("FROM", "WHERE", "GROUP", "HAVING", "ORDER", "LIMIT", "INTO", "FOR", "SET", "VALUES");
@@ -64,7 +62,14 @@ public final class SessionReferences {
     public static boolean mayBeIn(String sql) {
         for (int i = sql.length() - KILL.length(); i >= 0; i--) {
             int letter = sql.charAt(i) | 0x20;
-            String word = letter == 'c' ? CONNECTION_ID : letter == 'p' ? PROCESSLIST : letter == 'k' ? KILL : null;
+            String word =
+                    switch (letter) {
+                        case 'c' -> CONNECTION_ID;
+                        case 'p' -> PROCESSLIST;
+                        case 'k' -> KILL;
+                        case 'i' -> IS_USED_LOCK;
+                        default -> null;
+                    };
             if (word != null && sql.regionMatches(true, i, word, 0, word.length())) {
                 return true;
             }
@@ -111,15 +116,78 @@ public final class SessionReferences {
             if (!isCall(tokens, i, function)) {
                 continue;
             }
-            int start = all.starts().get(i);
-            int end = all.starts().get(i + 2) + 1;
+            int start = all.list().get(i).begin();
+            int end = all.list().get(i + 2).begin() + 1;
             text.append(sql, copied, start).append(result);
-            if (selectList && depth == 0 && isWholeColumn(tokens, i)) {
+            if (selectList && depth == 0 && isWholeColumn(tokens, i, i + 2)) {
                 text.append(" AS `").append(sql, start, end).append('`');
             }
             copied = end;
         }
         return copied == 0 ? sql : text.append(sql, copied, sql.length()).toString();
+    }
+
+    /** Tells whether {@link #withLockOwners} changes {@code sql}. */
+    public static boolean asksForLockOwner(String sql, boolean backslashEscapes) {
+        return !withLockOwners(sql, backslashEscapes, Map.of()).equals(sql);
+    }
+
+    /**
+     * Makes each {@code IS_USED_LOCK(name)} return the id of a session. An owner that is no known session, such as an
+     * event, appears as 1.
+     *
+     * @param sessions the id of each session, by the id of its connection to the leader's engine
+     */
+    public static String withLockOwners(String sql, boolean backslashEscapes, Map<Long, Long> sessions) {
+        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
+        if (tokens.stream().anyMatch(token -> isDefinition(token) || isOfEngine(token))) {
+            return sql;
+        }
+        StringBuilder cases = new StringBuilder(", 0) WHEN 0 THEN NULL");
+        sessions.forEach((connection, session) -> cases.append(" WHEN " + connection + " THEN " + session));
+        StringBuilder text = new StringBuilder();
+        int copied = 0;
+        int depth = 0;
+        boolean selectList = false;
+        for (int i = 0; i + 1 < tokens.size() && text.length() < MAX_REWRITTEN_LENGTH; i++) {
+            Token token = tokens.get(i);
+            depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+            if (depth == 0 && token.kind() == Token.Kind.WORD) {
+                selectList = token.isWord("SELECT") || (selectList && !AFTER_SELECT_LIST.contains(token.text()));
+            }
+            if (!token.isWord(IS_USED_LOCK)
+                    || !tokens.get(i + 1).isSymbol("(")
+                    || (i > 0 && tokens.get(i - 1).isSymbol("."))) {
+                continue;
+            }
+            int last = closing(tokens, i + 1);
+            if (last < 0) {
+                break;
+            }
+            String call = sql.substring(token.begin(), tokens.get(last).begin() + 1);
+            text.append(sql, copied, token.begin())
+                    .append("CASE IFNULL(" + call)
+                    .append(cases)
+                    .append(" ELSE 1 END");
+            if (selectList && depth == 0 && isWholeColumn(tokens, i, last) && call.length() <= MAX_ALIAS_LENGTH) {
+                text.append(" AS `").append(call.replace("`", "``")).append('`');
+            }
+            copied = token.begin() + call.length();
+            i = last;
+        }
+        return copied == 0 ? sql : text.append(sql, copied, sql.length()).toString();
+    }
+
+    /** Returns the index of the parenthesis that closes the one at {@code open}, or -1. */
+    private static int closing(List<Token> tokens, int open) {
+        int depth = 0;
+        for (int i = open; i < tokens.size(); i++) {
+            depth += tokens.get(i).isSymbol("(") ? 1 : tokens.get(i).isSymbol(")") ? -1 : 0;
+            if (depth == 0) {
+                return i;
+            }
+        }
+        return -1;
     }
 
     private static boolean isDefinition(Token first) {
@@ -139,13 +207,13 @@ public final class SessionReferences {
                 && (at == 0 || !tokens.get(at - 1).isSymbol("."));
     }
 
-    private static boolean isWholeColumn(List<Token> tokens, int at) {
+    private static boolean isWholeColumn(List<Token> tokens, int at, int last) {
         boolean begins = at > 0
                 && (tokens.get(at - 1).isWord("SELECT") || tokens.get(at - 1).isSymbol(","));
-        if (at + 3 >= tokens.size()) {
+        if (last + 1 >= tokens.size()) {
             return begins;
         }
-        Token next = tokens.get(at + 3);
+        Token next = tokens.get(last + 1);
         return begins && (next.isSymbol(",") || next.isSymbol(";") || next.isWord("FROM"));
     }
 
@@ -156,7 +224,7 @@ public final class SessionReferences {
         for (int i = all.list().size() - 1; i > 0; i--) {
             Token before = all.list().get(i - 1);
             if (isNamed(all.list().get(i), PROCESSLIST) && (before.isWord("FROM") || before.isWord("JOIN"))) {
-                text.insert(all.starts().get(i), " information_schema.");
+                text.insert(all.list().get(i).begin(), " information_schema.");
             }
         }
         return text.toString();
@@ -184,17 +252,19 @@ public final class SessionReferences {
         }
         StringBuilder text = new StringBuilder(sql.length() + table.length() + 32);
         int copied = 0;
-        for (int i = 0; i + 2 < tokens.size() && !isDefinition(tokens.get(i)); i++) {
+        for (int i = 0;
+                i + 2 < tokens.size() && !isDefinition(tokens.get(i)) && text.length() < MAX_REWRITTEN_LENGTH;
+                i++) {
             if (!isNamed(tokens.get(i), "INFORMATION_SCHEMA")
                     || !tokens.get(i + 1).isSymbol(".")
                     || !isNamed(tokens.get(i + 2), PROCESSLIST)) {
                 continue;
             }
-            int name = all.starts().get(i + 2);
+            int name = all.list().get(i + 2).begin();
             boolean quoted = tokens.get(i + 2).kind() == Token.Kind.QUOTED_NAME;
             int end = name + PROCESSLIST.length() + (quoted ? 2 : 0);
             Token next = i + 3 < tokens.size() ? tokens.get(i + 3) : Token.word("WHERE");
-            text.append(sql, copied, all.starts().get(i));
+            text.append(sql, copied, all.list().get(i).begin());
             if (next.isSymbol(".")) {
                 text.append(sql, name, end); // a column of it
             } else {
@@ -237,8 +307,8 @@ public final class SessionReferences {
                 continue;
             }
             if (i > first && tokens.get(first).isWord(KILL)) {
-                int start = all.starts().get(first);
-                int end = i < tokens.size() ? all.starts().get(i) : sql.length();
+                int start = all.list().get(first).begin();
+                int end = i < tokens.size() ? all.list().get(i).begin() : sql.length();
                 Optional<KillStatement> kill = KillStatement.parse(sql.substring(start, end));
                 kill.ifPresent(statement -> found.add(new Kill(statement, start, end)));
             }

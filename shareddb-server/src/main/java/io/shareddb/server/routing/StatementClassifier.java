@@ -1,8 +1,9 @@
 package io.shareddb.server.routing;
 
+import io.shareddb.replication.engine.parser.TokenIndex;
 import io.shareddb.server.routing.Statement.Kind;
 import io.shareddb.server.routing.Statement.Target;
-import java.util.ArrayList;
+import java.util.AbstractList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,6 +12,9 @@ import java.util.Set;
 /** Reads a statement's text far enough to know what it means for its session. Stateless, thread-safe. */
 public final class StatementClassifier {
     private static final Set<String> BODIES = Set.of("PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "PACKAGE");
+
+    /** Beyond this number, the session stays pinned, because comparing all pins takes quadratic time. */
+    private static final int MAX_CLEARED = 1_000;
 
     private StatementClassifier() {}
 
@@ -67,8 +71,8 @@ public final class StatementClassifier {
                     .leaving(SessionPin.Reason.ROUTINE);
         }
         if (statements.size() > 1) {
-            List<Statement> each =
-                    statements.stream().map(StatementClassifier::one).toList();
+            Iterable<Statement> each =
+                    () -> statements.stream().map(StatementClassifier::one).iterator();
             return tokens.executableComments() ? together(each) : together(each).clearing(clearedInTheEnd(each));
         }
         Statement statement = one(statements.get(0));
@@ -81,23 +85,23 @@ public final class StatementClassifier {
     }
 
     /** Several in one text: what they set is asked of the engine afterwards, as not all of them may be executed. */
-    private static Statement together(List<Statement> statements) {
-        Statement all = Statement.of(Kind.OTHER, Target.LEADER);
+    private static Statement together(Iterable<Statement> statements) {
+        Set<SessionPin> leaves = new HashSet<>();
         Set<String> settings = new LinkedHashSet<>();
         for (Statement statement : statements) {
-            all = all.leaving(statement.leaves());
+            leaves.addAll(statement.leaves());
             if (!statement.detail().isEmpty()) {
                 settings.add(statement.detail());
             }
         }
-        return all.about(String.join(",", settings));
+        return Statement.of(Kind.OTHER, Target.LEADER).leaving(leaves).about(String.join(",", settings));
     }
 
     /** What is gone once all of them have succeeded. Nothing is sure beside {@code USE} or unknown SQL. */
-    private static Set<SessionPin> clearedInTheEnd(List<Statement> statements) {
+    private static Set<SessionPin> clearedInTheEnd(Iterable<Statement> statements) {
         Set<SessionPin> cleared = new HashSet<>();
         for (Statement statement : statements) {
-            if (statement.kind() == Kind.USE || statement.equals(Statement.UNKNOWN)) {
+            if (statement.kind() == Kind.USE || statement.equals(Statement.UNKNOWN) || cleared.size() > MAX_CLEARED) {
                 return Set.of();
             }
             cleared.addAll(statement.clears());
@@ -106,18 +110,29 @@ public final class StatementClassifier {
         return cleared;
     }
 
+    /** Returns views of the statements that are not empty. */
     static List<List<Token>> split(List<Token> tokens) {
-        List<List<Token>> statements = new ArrayList<>(1);
+        TokenIndex ranges = new TokenIndex(tokens.size());
         int start = 0;
         for (int i = 0; i <= tokens.size(); i++) {
             if (i == tokens.size() || tokens.get(i).isSymbol(";")) {
                 if (i > start) {
-                    statements.add(tokens.subList(start, i));
+                    ranges.add(0, start, i);
                 }
                 start = i + 1;
             }
         }
-        return statements;
+        return new AbstractList<>() {
+            @Override
+            public List<Token> get(int index) {
+                return tokens.subList(ranges.begin(index), ranges.end(index));
+            }
+
+            @Override
+            public int size() {
+                return ranges.size();
+            }
+        };
     }
 
     private static Statement one(List<Token> tokens) {
@@ -224,7 +239,9 @@ public final class StatementClassifier {
             depth += tokens.get(i).isSymbol("(") ? 1 : tokens.get(i).isSymbol(")") ? -1 : 0;
             if (depth == 0 && tokens.get(i).isWord("FOR")) {
                 List<Token> values = tokens.subList(2, i);
-                if (values.stream().anyMatch(SetRules::isTracker)) {
+                // Nesting would let a client choose the depth of this recursion.
+                boolean nested = tokens.subList(i, tokens.size()).stream().anyMatch(token -> token.isWord("STATEMENT"));
+                if (nested || values.stream().anyMatch(SetRules::isTracker)) {
                     return Statement.UNKNOWN;
                 }
                 Statement executed = one(tokens.subList(i + 1, tokens.size()));

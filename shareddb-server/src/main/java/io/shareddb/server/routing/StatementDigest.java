@@ -60,13 +60,12 @@ public final class StatementDigest {
     private static final String SECRETS = "IDENTIFIED PASSWORD";
 
     private final List<Token> tokens;
-    private final List<Integer> starts;
+
     private final StringBuilder text = new StringBuilder();
     private int at;
 
     private StatementDigest(Tokenizer.Tokens all) {
         this.tokens = all.list();
-        this.starts = all.starts();
     }
 
     /** Of {@code sql}, one character for each byte; empty if it holds comments alone. */
@@ -188,7 +187,7 @@ public final class StatementDigest {
                 && (token.text().startsWith("_")
                         || (token.text().length() == 1
                                 && "XBN".contains(token.text())
-                                && starts.get(at + 1) == starts.get(at) + 1));
+                                && tokens.get(at + 1).begin() == tokens.get(at).begin() + 1));
     }
 
     /** Of a number, and no operator between two values. */
@@ -219,7 +218,9 @@ public final class StatementDigest {
             return before.kind() != Token.Kind.WORD || BEFORE_LIST.contains(before.text()) || isColumnList();
         }
         boolean operator = isOperator(last) && isOperator(first);
-        return !operator || starts.get(at) > starts.get(at - 1) + before.text().length();
+        return !operator
+                || tokens.get(at).begin()
+                        > tokens.get(at - 1).begin() + before.text().length();
     }
 
     /** {@code INSERT INTO t (a, b)}. */

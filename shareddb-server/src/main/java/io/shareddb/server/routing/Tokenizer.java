@@ -1,180 +1,79 @@
 package io.shareddb.server.routing;
 
-import java.util.ArrayList;
+import io.shareddb.replication.engine.parser.SqlTokens;
+import io.shareddb.replication.engine.parser.TokenIndex;
+import java.util.AbstractList;
 import java.util.List;
-import java.util.Locale;
+import java.util.RandomAccess;
 
 /**
- * Cuts SQL text into tokens. Comments are dropped, executable ones ({@code /*! … *}{@code /}, {@code /*M! … *}{@code
- * /}) are opened and remembered. Text that ends within quotes gives a last token all the same: the engine says what is
- * wrong with it.
+ * Gives the routing rules random access to the tokens of {@link SqlTokens}. It keeps offsets and no objects.
  *
- * <p>Works on characters whose lower 128 are ASCII and of which no other stands for a quote or a backslash: UTF-8 bytes
- * read as Latin-1 are fine, others after {@link ClientCharset#hideTrailingBytes}.
+ * <p>No character above 127 may stand for a quote or a backslash. UTF-8 bytes read as Latin-1 meet this condition, and
+ * other character sets meet it after {@code ClientCharset.hideTrailingBytes}.
  */
 final class Tokenizer {
-    private final CharSequence sql;
-    private final String escapingQuotes; // those in which a backslash escapes
-    private final List<Token> tokens = new ArrayList<>();
-    private final List<Integer> starts = new ArrayList<>();
-    private int at;
-    private int start; // of what is being read
-    private boolean executableComments;
+    private static final Token.Kind[] KINDS = Token.Kind.values();
 
-    private Tokenizer(CharSequence sql, String escapingQuotes) {
-        this.sql = sql;
-        this.escapingQuotes = escapingQuotes;
-    }
+    private Tokenizer() {}
 
     /**
-     * What the text is made of.
+     * The tokens of a text.
      *
-     * @param list in order
-     * @param executableComments it holds parts that only some engines execute
-     * @param starts where each of them begins in the text
+     * @param executableComments whether the text has parts that only some engines execute
      */
-    record Tokens(List<Token> list, boolean executableComments, List<Integer> starts) {}
+    record Tokens(List<Token> list, boolean executableComments) {}
 
     static Tokens tokenize(CharSequence sql) {
         return tokenize(sql, true);
     }
 
-    /** @param backslashEscapes false when the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES} */
+    /** {@code backslashEscapes} is false when the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}. */
     static Tokens tokenize(CharSequence sql, boolean backslashEscapes) {
-        return read(sql, backslashEscapes ? "'\"" : "");
+        return read(sql.toString(), new SqlTokens(sql, backslashEscapes));
     }
 
-    /** As under {@code ANSI_QUOTES}, where a backslash in double quotes is part of a name. */
+    /** Reads as under {@code ANSI_QUOTES}, where a backslash in double quotes is part of a name. */
     static Tokens tokenizeWithAnsiQuotes(CharSequence sql) {
-        return read(sql, "'");
+        return read(sql.toString(), new SqlTokens(sql, true, true));
     }
 
-    private static Tokens read(CharSequence sql, String escapingQuotes) {
-        Tokenizer tokenizer = new Tokenizer(sql, escapingQuotes);
-        tokenizer.run();
-        return new Tokens(tokenizer.tokens, tokenizer.executableComments, tokenizer.starts);
-    }
-
-    private void run() {
-        while (at < sql.length()) {
-            if (starts.size() < tokens.size()) {
-                starts.add(start);
+    @SuppressWarnings("EnumOrdinal") // the index lives in memory only
+    private static Tokens read(String sql, SqlTokens cursor) {
+        TokenIndex index = new TokenIndex(sql.length());
+        while (cursor.advance() != SqlTokens.Kind.END) {
+            int begin = cursor.begin();
+            Token.Kind kind =
+                    switch (cursor.kind()) {
+                        case WORD -> isDigit(sql.charAt(begin)) ? Token.Kind.NUMBER : Token.Kind.WORD;
+                        case NAME -> Token.Kind.QUOTED_NAME;
+                        case STRING -> Token.Kind.STRING;
+                        case USER_VARIABLE -> Token.Kind.USER_VARIABLE;
+                        case SYSTEM_VARIABLE -> Token.Kind.SYSTEM_VARIABLE;
+                        case SYMBOL, END -> Token.Kind.SYMBOL;
+                    };
+            if (kind == Token.Kind.SYSTEM_VARIABLE) {
+                skipSystemName(sql, cursor);
+            } else if (sql.startsWith(":=", begin)) {
+                cursor.advance();
             }
-            start = at;
-            char c = sql.charAt(at);
-            if (c <= ' ') {
-                at++;
-            } else if (c == '#' || (c == '-' && peek(1) == '-' && peek(2) <= ' ')) {
-                skipLine();
-            } else if (c == '/' && peek(1) == '*') {
-                comment();
-            } else if (c == '*' && peek(1) == '/' && executableComments) {
-                at += 2;
-            } else if (c == '\'' || c == '"') {
-                tokens.add(new Token(Token.Kind.STRING, quoted(c)));
-            } else if (c == '`') {
-                tokens.add(new Token(Token.Kind.QUOTED_NAME, quoted(c)));
-            } else if (c == '@') {
-                variable();
-            } else if (isDigit(c)) {
-                tokens.add(new Token(Token.Kind.NUMBER, word()));
-            } else if (isWordPart(c)) {
-                tokens.add(Token.word(word()));
-            } else if (c == ':' && peek(1) == '=') {
-                at += 2;
-                tokens.add(new Token(Token.Kind.SYMBOL, ":="));
-            } else {
-                at++;
-                tokens.add(new Token(Token.Kind.SYMBOL, String.valueOf(c)));
+            index.add(kind.ordinal(), begin, cursor.mark());
+        }
+        return new Tokens(new TokenList(sql, index), cursor.sawExecutableComment());
+    }
+
+    /** Moves over the names and points that directly follow {@code @@}. */
+    private static void skipSystemName(String sql, SqlTokens cursor) {
+        while (true) {
+            int at = cursor.mark();
+            if (at < sql.length() && (sql.charAt(at) == '`' || isWordPart(sql.charAt(at)))) {
+                cursor.advance();
             }
-        }
-        if (starts.size() < tokens.size()) {
-            starts.add(start);
-        }
-    }
-
-    /** The character {@code distance} further on; a zero character behind the end. */
-    private char peek(int distance) {
-        return at + distance < sql.length() ? sql.charAt(at + distance) : 0;
-    }
-
-    private void skipLine() {
-        while (at < sql.length() && sql.charAt(at) != '\n') {
-            at++;
-        }
-    }
-
-    private void comment() {
-        int marker = peek(2) == 'M' ? 3 : 2;
-        if (peek(marker) == '!') {
-            executableComments = true;
-            at += marker + 1;
-            while (isDigit(peek(0))) {
-                at++;
+            if (!sql.startsWith(".", cursor.mark())) {
+                return;
             }
-            return;
+            cursor.advance();
         }
-        at += 2;
-        while (at < sql.length() && !(sql.charAt(at) == '*' && peek(1) == '/')) {
-            at++;
-        }
-        at += 2;
-    }
-
-    /** Content without the quotes; doubled quotes and backslashes stay as they are. */
-    private String quoted(char quote) {
-        int start = ++at;
-        while (at < sql.length()) {
-            char c = sql.charAt(at);
-            if (c == '\\' && escapingQuotes.indexOf(quote) >= 0) {
-                at += 2;
-            } else if (c == quote && peek(1) == quote) {
-                at += 2;
-            } else if (c == quote) {
-                break;
-            } else {
-                at++;
-            }
-        }
-        String content = sql.subSequence(start, Math.min(at, sql.length())).toString();
-        at++;
-        return content;
-    }
-
-    private void variable() {
-        at++;
-        if (peek(0) != '@') {
-            char quote = peek(0);
-            tokens.add(new Token(
-                    Token.Kind.USER_VARIABLE, quote == '\'' || quote == '"' || quote == '`' ? quoted(quote) : word()));
-            return;
-        }
-        at++;
-        String name = systemName();
-        boolean scoped = false;
-        while (peek(0) == '.') {
-            at++;
-            String scope = name;
-            name = systemName();
-            if (SetRules.isGlobalScope(scope)) {
-                name = scope + "." + name;
-            }
-            scoped = true;
-        }
-        tokens.add(new Token(Token.Kind.SYSTEM_VARIABLE, name, name, scoped));
-    }
-
-    private String systemName() {
-        return (peek(0) == '`' ? quoted('`') : word()).toUpperCase(Locale.ROOT);
-    }
-
-    /** Letters, digits, '_', '$' and everything that is not ASCII; may be empty. */
-    private String word() {
-        int start = at;
-        while (at < sql.length() && isWordPart(sql.charAt(at))) {
-            at++;
-        }
-        return sql.subSequence(start, at).toString();
     }
 
     static boolean isDigit(char c) {
@@ -183,5 +82,25 @@ final class Tokenizer {
 
     static boolean isWordPart(char c) {
         return isDigit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c == '$' || c > 127;
+    }
+
+    private static final class TokenList extends AbstractList<Token> implements RandomAccess {
+        private final String sql;
+        private final TokenIndex index;
+
+        TokenList(String sql, TokenIndex index) {
+            this.sql = sql;
+            this.index = index;
+        }
+
+        @Override
+        public Token get(int at) {
+            return new Token(KINDS[index.kind(at)], sql, index.begin(at), index.end(at));
+        }
+
+        @Override
+        public int size() {
+            return index.size();
+        }
     }
 }

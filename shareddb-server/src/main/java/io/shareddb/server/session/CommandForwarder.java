@@ -143,7 +143,7 @@ final class CommandForwarder {
 
     /** The client waits for the answer now. */
     void passedToBackend() {
-        session.channel().config().setAutoRead(true);
+        session.updateReading();
         InFlightCommand open = session.inFlight();
         ErrPacket error = refusal;
         Request request = session.current();

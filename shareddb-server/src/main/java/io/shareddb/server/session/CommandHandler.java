@@ -86,6 +86,14 @@ final class CommandHandler implements CommandStream.Sink {
     }
 
     @Override
+    public boolean admits(int bytes) {
+        return session.memory()
+                .admitCommand(
+                        bytes,
+                        session.state().inTransaction() || session.state().tied());
+    }
+
+    @Override
     public void command(ByteBuf packet) {
         int command = packet.getUnsignedByte(packet.readerIndex() + HEADER_BYTES);
         switch (command) {
@@ -450,7 +458,11 @@ final class CommandHandler implements CommandStream.Sink {
         if (prepared == null) {
             packet.release();
             session.finish();
-        } else if (prepared.hold(packet)) {
+        } else if (session.memory()
+                        .refuseToRetain(packet.readableBytes() + (long) PreparedStatement.OVERHEAD_BYTES)
+                        .isEmpty()
+                && prepared.hold(packet)) {
+            session.state().prepared().recount(prepared);
             session.finish();
         } else {
             session.start(longData(prepared, packet));
@@ -545,6 +557,9 @@ final class CommandHandler implements CommandStream.Sink {
     }
 
     private Optional<ErrPacket> refuseLong(String head) {
+        if (session.isReadOnly()) {
+            return Optional.of(ProxyErrors.readOnlySession()); // the rest of the text could write
+        }
         boolean open = DefinitionText.mayDefine(head) && DefinitionText.hasOpenAlter(head, backslashEscapes());
         return open
                 ? Optional.of(ProxyErrors.refused(new StatementPolicy.Refusal(

@@ -26,6 +26,7 @@ public final class CrashSuspects {
 
     private final Map<Long, Suspect> suspects = new ConcurrentHashMap<>();
     private final LongSupplier nanoTime;
+    private volatile long lastLossNanos;
 
     /**
      * One statement.
@@ -47,12 +48,16 @@ public final class CrashSuspects {
 
     /** Nothing is suspected: fingerprints need not be taken. */
     boolean isEmpty() {
+        if (!suspects.isEmpty() && nanoTime.getAsLong() - lastLossNanos > MEMORY.toNanos()) {
+            suspects.clear();
+        }
         return suspects.isEmpty();
     }
 
     /** An engine, here or elsewhere, ended while it executed the statement. */
     void lost(long fingerprint) {
         long now = nanoTime.getAsLong();
+        lastLossNanos = now;
         if (suspects.size() >= MAX_SUSPECTS) {
             suspects.values()
                     .removeIf(known -> now - known.endedNanos() > MEMORY.toNanos() || known.endings() < ENDINGS);

@@ -8,12 +8,12 @@ import io.shareddb.protocol.wire.Packets;
 import io.shareddb.replication.engine.DefinitionDialect;
 import io.shareddb.replication.engine.DefinitionDialect.Rewriting;
 import io.shareddb.replication.engine.StatementPolicy.Refusal;
+import io.shareddb.replication.engine.parser.ClientCharset;
 import io.shareddb.replication.engine.parser.TextTooLargeException;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.backend.InternalQuery;
 import io.shareddb.server.cluster.EngineCache;
 import io.shareddb.server.error.ProxyErrors;
-import io.shareddb.server.routing.ClientCharset;
 import io.shareddb.server.routing.SessionPin;
 import io.shareddb.server.routing.Statement;
 import io.shareddb.server.session.state.SessionState;
@@ -68,7 +68,7 @@ final class DefinitionRewriter {
             return true;
         }
         InternalQuery.run(backend, question).thenAccept(answer -> {
-            if (answer.isLost()) {
+            if (answer.isLost() || request.packet() == null) { // without a packet, the command has timed out
                 done.run();
             } else if (answer.error().isPresent()) {
                 refused.accept(answer.error().get());

@@ -7,6 +7,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.replication.engine.parser.ClientCharset;
 import io.shareddb.replication.restore.RestoreFence;
 import io.shareddb.server.access.ApiLogin;
 import io.shareddb.server.access.SessionLogin;
@@ -15,7 +16,6 @@ import io.shareddb.server.backend.ConnectionRole;
 import io.shareddb.server.backend.InternalQuery;
 import io.shareddb.server.error.ProxyErrors;
 import io.shareddb.server.programs.StoredPrograms;
-import io.shareddb.server.routing.ClientCharset;
 import io.shareddb.server.routing.SessionReferences;
 import io.shareddb.server.routing.Statement.Kind;
 import io.shareddb.server.session.state.PreparedStatement;
@@ -57,6 +57,7 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
     private final ReadWait reads;
     private final SessionSync preparation;
     private @Nullable ScheduledFuture<?> pause;
+    private @Nullable Request preparing; // the command whose step is under way
     private int failures;
     private @Nullable ErrPacket full; // the other side has no connection left for us
     private boolean stepping; // an answer is awaited that calls dispatch again
@@ -72,9 +73,9 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         this.reads = new ReadWait(context, loop, this::stepped);
         this.preparation = new SessionSync(
                 reads,
-                new DefinitionRewriter(context.engine(), this::stepped, this::refused),
+                new DefinitionRewriter(context.engine(), this::stepped, this::stepFailed),
                 this::stepped,
-                this::refused);
+                this::stepFailed);
     }
 
     /** Looks at the command at hand and takes the next step towards sending it. */
@@ -123,12 +124,14 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
             dispatch();
         } else {
             stepping = true;
+            preparing = request;
             if (!preparation.begin(backend, request, session.state())
                     && !asks(request, backend)
                     && !carriesFoundRows(request, backend)
                     && !awaitsPrograms(request, backend)
                     && !session.tokens().prepare(request, backend, this::stepped)) {
                 stepping = false;
+                preparing = null;
                 wait.stop();
                 failures = 0;
                 session.forwarder().send(request, backend);
@@ -256,8 +259,19 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         return reading.isPresent();
     }
 
+    /** A step can outlive its command's timeout. Its error must not fail the next command. */
+    private void stepFailed(ErrPacket error) {
+        if (session.current() == preparing) {
+            preparing = null;
+            refused(error);
+        } else {
+            stepped();
+        }
+    }
+
     private void stepped() {
         stepping = false;
+        preparing = null;
         dispatch();
     }
 

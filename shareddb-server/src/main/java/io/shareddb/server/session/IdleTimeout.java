@@ -130,7 +130,10 @@ final class IdleTimeout {
             return;
         }
         long idleNanos = nowNanos - lastActivityNanos;
-        if (idleNanos > limit(times).toNanos()) {
+        if (session.memory().blocksOthersLongerThan(times.slowReader(), nowNanos)) {
+            log.debug("session {} is cut: its client does not send the rest of a command", session.id());
+            session.channel().close();
+        } else if (idleNanos > limit(times).toNanos()) {
             session.context().metrics().idleCuts.increment();
             log.debug(
                     "session {} was idle for {} ms",

@@ -435,14 +435,15 @@ final class InFlightCommand implements ResponseStream.Sink {
             session.close(); // the client's driver reports that error by itself
             return false;
         }
-        if (untouched && error.number() == ProxyErrors.SYNTAX) {
+        // A routine can raise any error after it has changed the session.
+        if (untouched
+                && error.number() == ProxyErrors.SYNTAX
+                && !request.statement().callsRoutine()) {
             session.state().unmark();
         } else if (untouched && !request.statement().callsRoutine()) {
             session.state().unmarkTables();
         }
-        if ("40001".equals(error.sqlState()) && backend.route().link() == ConnectionRole.WRITER) {
-            session.state().transactionEnded();
-        }
+
         return true;
     }
 
@@ -471,6 +472,7 @@ final class InFlightCommand implements ResponseStream.Sink {
         added.hint(request.hint());
         added.cleanup(request.cleanup());
         added.template(request.text());
+        session.state().prepared().recount(added);
         backend.install(added.id(), statementId);
         return added.id();
     }

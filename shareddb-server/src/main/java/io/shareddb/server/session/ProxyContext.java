@@ -35,6 +35,7 @@ public record ProxyContext(
         ProxyMetrics metrics,
         StatementStatistics statistics,
         SessionRegistry sessions,
+        NodeMemory memory,
         ReadProgress progress,
         CrashSuspects suspects,
         BackendPool pool,

@@ -22,6 +22,7 @@ import io.shareddb.protocol.wire.Payload;
 import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 import io.shareddb.replication.engine.StatementPolicy;
+import io.shareddb.replication.engine.parser.ClientCharset;
 import io.shareddb.server.access.Accounts;
 import io.shareddb.server.access.ApiLogin;
 import io.shareddb.server.access.ClientCapabilities;
@@ -31,7 +32,6 @@ import io.shareddb.server.backend.Backend;
 import io.shareddb.server.backend.ConnectionRole;
 import io.shareddb.server.cluster.SessionDefaults;
 import io.shareddb.server.error.ProxyErrors;
-import io.shareddb.server.routing.ClientCharset;
 import io.shareddb.server.routing.Statement;
 import io.shareddb.server.routing.Statement.Kind;
 import io.shareddb.server.routing.Statement.Target;
@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -69,6 +70,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     private final Channel channel;
     private final ClientWriter writer;
     private final CommandStream commands;
+    private final SessionMemory memory;
     private final SessionConnections links = new SessionConnections();
     private final ConnectionLossHandler losses;
     private final CommandForwarder forwarder;
@@ -105,6 +107,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         this.writer = new ClientWriter(channel);
         this.commands = new CommandStream(
                 channel.alloc(), context.config().limits().maxPayloadBytes(), new CommandHandler(this));
+        this.memory = new SessionMemory(context.memory(), this::resumeLater);
         this.losses = new ConnectionLossHandler(this, links);
         this.forwarder = new CommandForwarder(this);
     }
@@ -164,6 +167,10 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
 
     CommandStream commands() {
         return commands;
+    }
+
+    SessionMemory memory() {
+        return memory;
     }
 
     ConnectionLossHandler losses() {
@@ -250,7 +257,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
 
     /** A command is at hand, or what it left keeps the next one from beginning. */
     boolean isBusy() {
-        return current != null || answered || dumping;
+        return current != null || answered || dumping || commands.isBusy();
     }
 
     private Dispatcher dispatcher() {
@@ -275,6 +282,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
 
     /** Opens the first connection for a client whose password was right; fails with {@link SqlException}. */
     public CompletionStage<OkPacket> open(LoginAttempt attempt, SessionLogin.Holder holder, boolean isPeer) {
+        if (closed) { // the client hung up while its password was checked
+            return CompletableFuture.failedFuture(new SqlException(ProxyErrors.shutdown()));
+        }
         peer = isPeer;
         capabilities = attempt.capabilities();
         nonce = attempt.nonce();
@@ -446,6 +456,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
             executing.stream().cancel();
         }
         state.discard();
+        memory.commandEnded(0);
         Request open = current;
         if (open != null) {
             current = null;
@@ -488,11 +499,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
                         .mapToObj(context.suspects()::refused)
                         .flatMap(Optional::stream)
                         .findFirst();
-        if (refused.isPresent()) {
-            fail(ProxyErrors.endsEngines(refused.get()));
-        } else {
-            dispatcher().dispatch();
-        }
+        refused.map(ProxyErrors::endsEngines)
+                .or(() -> memory.refuseToRetain(request.retainedBytes()))
+                .ifPresentOrElse(this::fail, dispatcher()::dispatch);
     }
 
     /** The request at hand was the proxy's own, and is done. The client's command is not answered yet. */
@@ -603,6 +612,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         if (done != null) {
             release(done);
         }
+        memory.commandEnded(state.retainedBytes());
         idleness.answered();
         answered = true;
         goOn();
@@ -612,10 +622,31 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     private void goOn() {
         if (answered && !closed && channel.isWritable() && links.areWritable()) {
             answered = false;
-            if (!channel.config().isAutoRead()) {
-                channel.config().setAutoRead(true);
-            }
             commands.next();
+            updateReading();
+        }
+    }
+
+    /** Reads from the client unless enough waits already. While a long command passes, the backend sets the pace. */
+    void updateReading() {
+        if (commands.isFull()) {
+            channel.config().setAutoRead(false);
+        } else if (!closed && !commands.passing() && !channel.config().isAutoRead()) {
+            channel.config().setAutoRead(true);
+        }
+    }
+
+    /** Continues with a command that waited for memory. Any thread. */
+    private void resumeLater() {
+        try {
+            channel.eventLoop().execute(() -> {
+                idleness.active();
+                commands.resume();
+                updateReading();
+                flush();
+            });
+        } catch (RejectedExecutionException e) {
+            log.debug("session {} gets no memory, because the proxy stops", id);
         }
     }
 
@@ -629,6 +660,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
                 && done.command() != CommandCode.STMT_SEND_LONG_DATA
                 && done.command() != CommandCode.STMT_FETCH) {
             prepared.forgetLongData();
+        }
+        if (prepared != null) {
+            state.prepared().recount(prepared);
         }
     }
 

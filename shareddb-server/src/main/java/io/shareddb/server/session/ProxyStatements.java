@@ -65,6 +65,9 @@ final class ProxyStatements {
         if (statement instanceof ProxyStatement.Sessions) {
             return session.isPeer() && sessions();
         }
+        if (statement instanceof ProxyStatement.Writers) {
+            return session.isPeer() && writers();
+        }
         if (statement instanceof ProxyStatement.ShowProcessList asked) {
             return !session.isPeer() && showProcessList(text, asked.full());
         }
@@ -197,6 +200,8 @@ final class ProxyStatements {
         ClusterAccess cluster = session.context().cluster();
         var unused = cluster.history()
                 .whenSeq(seq)
+                .toCompletableFuture()
+                .orTimeout(PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
                 .thenCompose(reached -> cluster.adoptVariables(PEER_WAIT))
                 .toCompletableFuture()
                 .orTimeout(PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
@@ -219,6 +224,15 @@ final class ProxyStatements {
                     elsewhere + session.context().sessions().clients());
             reply(rows.result());
         });
+    }
+
+    private boolean writers() {
+        List<ColumnDefinition> columns = Collections.nCopies(LockOwners.COLUMNS, ColumnDefinition.text("id"));
+        LockOwners.here(session.context().sessions())
+                .thenAcceptAsync(
+                        rows -> reply(new TextResult(columns, rows)),
+                        session.channel().eventLoop());
+        return true;
     }
 
     private boolean sessions() {

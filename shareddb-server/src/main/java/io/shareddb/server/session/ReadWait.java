@@ -13,6 +13,7 @@ import io.shareddb.server.routing.Consistency;
 import io.shareddb.server.session.state.SessionState;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -205,10 +206,13 @@ final class ReadWait {
 
     private void awaitLog(long seq, Duration limit, Request request) {
         context.metrics().ownWriteWaits.increment();
+        CompletableFuture<Void> logged =
+                context.cluster().history().whenSeq(seq).toCompletableFuture();
         AtomicBoolean answered = new AtomicBoolean();
         Future<?> timeout = loop.schedule(
                 () -> {
                     if (answered.compareAndSet(false, true)) {
+                        logged.cancel(false);
                         context.progress().logTimedOut(seq);
                         toLeader(request);
                         done.run();
@@ -216,15 +220,12 @@ final class ReadWait {
                 },
                 limit.toMillis(),
                 TimeUnit.MILLISECONDS);
-        context.cluster()
-                .history()
-                .whenSeq(seq)
-                .whenComplete((reached, failure) -> loop.execute(() -> {
-                    if (answered.compareAndSet(false, true)) {
-                        timeout.cancel(false);
-                        done.run();
-                    }
-                }));
+        logged.whenComplete((reached, failure) -> loop.execute(() -> {
+            if (answered.compareAndSet(false, true)) {
+                timeout.cancel(false);
+                done.run();
+            }
+        }));
     }
 
     private void toLeader(Request request) {

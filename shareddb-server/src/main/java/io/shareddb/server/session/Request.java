@@ -9,6 +9,7 @@ import io.shareddb.server.backend.Backend;
 import io.shareddb.server.backend.InternalQuery;
 import io.shareddb.server.routing.ProxyStatement;
 import io.shareddb.server.routing.ReadHint;
+import io.shareddb.server.routing.SessionPin;
 import io.shareddb.server.routing.Statement;
 import io.shareddb.server.session.state.PreparedStatement;
 import io.shareddb.server.statistics.StatementCounter;
@@ -302,6 +303,21 @@ final class Request {
         long hash = ByteBufUtil.hashCode(held.slice(held.readerIndex() + held.readableBytes() - length, length));
         int text = about == null ? command : Arrays.hashCode(about.sql());
         return OptionalLong.of(hash << Integer.SIZE | (text + length & 0xffff_ffffL));
+    }
+
+    /** Returns an estimate of the bytes that the session retains if this command succeeds. */
+    long retainedBytes() {
+        if (prepares != null) {
+            return (long) PreparedStatement.OVERHEAD_BYTES
+                    + text.length()
+                    + (packet == null ? 0 : packet.readableBytes());
+        }
+        return sql.length()
+                + (statement.pins()
+                                && statement.leaves().stream()
+                                        .anyMatch(pin -> !pin.name().isEmpty())
+                        ? SessionPin.retainedBytes(statement.leaves())
+                        : 0);
     }
 
     /** A copy of what follows the command byte; null if the packet is not here. */

@@ -2,12 +2,13 @@ package io.shareddb.server.session;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.capability.Capability;
-import io.shareddb.server.routing.ClientCharset;
+import io.shareddb.replication.engine.parser.ClientCharset;
 import io.shareddb.server.routing.KillStatement;
 import io.shareddb.server.routing.ProxyStatement;
 import io.shareddb.server.routing.SessionReferences;
 import io.shareddb.server.session.state.PreparedStatement;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,11 +44,11 @@ final class SessionQueries {
         String sql = withOwnId(text);
         boolean several = session.capabilities().has(Capability.MULTI_STATEMENTS);
         List<SessionReferences.Kill> among = several ? SessionReferences.kills(sql, escapes()) : List.of();
-        CompletionStage<String> resolved = CompletableFuture.completedFuture(sql);
+        CompletionStage<String> resolved;
         if (!among.isEmpty() && KillStatement.parse(sql).isEmpty()) {
             resolved = kills.killAmong(sql, among);
-        } else if (SessionReferences.readsProcessList(sql, escapes())) {
-            resolved = new ProcessList(session, text).all().thenApply(entries -> withProcessList(sql, entries));
+        } else {
+            resolved = withClusterState(sql, text);
         }
         return resolved.thenApply(ClientCharset::unmarkTrailingBytes);
     }
@@ -61,7 +62,8 @@ final class SessionQueries {
                 : withOwnId(text);
         String standIn = KillStatement.Computed.parse(sql)
                 .map(kill -> "DO " + kill.id())
-                .orElseGet(() -> withProcessList(sql, List.of()));
+                .orElseGet(
+                        () -> withProcessList(SessionReferences.withLockOwners(sql, escapes(), Map.of()), List.of()));
         return new Preparation(ClientCharset.unmarkTrailingBytes(standIn), standIn.equals(sql) ? "" : sql);
     }
 
@@ -74,11 +76,22 @@ final class SessionQueries {
             kills.kill(new KillStatement.Computed(id, kill.get().queryOnly()));
             return;
         }
-        new ProcessList(session, prepared.template()).all().thenAccept(entries -> {
-            prepared.redefine(ClientCharset.unmarkTrailingBytes(withProcessList(prepared.template(), entries)));
+        withClusterState(prepared.template(), prepared.template()).thenAccept(sql -> {
+            prepared.redefine(ClientCharset.unmarkTrailingBytes(sql));
             session.links().open().forEach(backend -> backend.uninstall(prepared.id()));
             session.start(request);
         });
+    }
+
+    /** Puts the owners of locks and the process list into {@code sql}, which the client sent as {@code text}. */
+    private CompletionStage<String> withClusterState(String sql, String text) {
+        CompletionStage<String> withOwners = SessionReferences.asksForLockOwner(sql, escapes())
+                ? LockOwners.all(session).thenApply(owners -> SessionReferences.withLockOwners(sql, escapes(), owners))
+                : CompletableFuture.completedFuture(sql);
+        return SessionReferences.readsProcessList(sql, escapes())
+                ? withOwners.thenCompose(owned ->
+                        new ProcessList(session, text).all().thenApply(entries -> withProcessList(owned, entries)))
+                : withOwners;
     }
 
     private String withOwnId(String text) {

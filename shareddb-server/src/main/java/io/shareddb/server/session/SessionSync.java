@@ -59,7 +59,7 @@ final class SessionSync {
             return true;
         }
         if (!missing.isEmpty()) {
-            repeat(backend, missing.get(0));
+            repeat(backend, request, state, missing.get(0));
             return true;
         }
         backend.journalVersion(journal.version());
@@ -162,14 +162,26 @@ final class SessionSync {
         return false;
     }
 
-    /** Makes a setting of the session on a connection that does not have it yet. */
-    private void repeat(Backend backend, SessionSettings.Entry entry) {
+    /** Makes a setting of the session on a connection that lacks it. No command runs there without the setting. */
+    private void repeat(Backend backend, Request request, SessionState state, SessionSettings.Entry entry) {
         InternalQuery.run(backend, entry.sql()).thenAccept(answer -> {
             if (endedEngine(answer)) {
                 return;
             }
-            answer.error().ifPresent(error -> log.debug("cannot repeat {}: {}", entry.names(), error.message()));
-            backend.journalVersion(entry.version());
+            ErrPacket error = answer.error().orElse(null);
+            if (error == null || ProxyErrors.isPasswordExpired(error)) { // the session may only change its password
+                backend.journalVersion(entry.version());
+            } else if (answer.isLost() || ProxyErrors.isNotLeading(error)) {
+                var unused = backend.channel().close();
+            } else if (backend.route().link() == ConnectionRole.READER) {
+                request.forLeader(true);
+            } else {
+                log.info(
+                        "a session ends, because its setting {} cannot be repeated: {}",
+                        entry.names(),
+                        error.message());
+                state.settingLost();
+            }
             done.run();
         });
     }

@@ -1,5 +1,6 @@
 package io.shareddb.server.session;
 
+import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.replication.engine.SessionDialect;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.backend.ConnectionRole;
@@ -82,8 +83,9 @@ final class SessionVariableTracker {
         }
         if (done.failed()
                 && backend.route().link() == ConnectionRole.WRITER
-                && statement.mayCommit(true)
-                && (state.inTransaction() || statement.pins())) {
+                && (state.inTransaction()
+                        || !state.lastStatus().has(StatusFlag.AUTOCOMMIT)
+                        || (statement.mayCommit(true) && statement.pins()))) {
             settleTransaction(done);
         } else if (done.failed()
                 && !backend.route().local()
@@ -95,10 +97,7 @@ final class SessionVariableTracker {
         }
     }
 
-    /**
-     * An error has no status flags. But a routine that fails may leave a transaction open, and a definition that fails has
-     * committed one.
-     */
+    /** Asks for the status flags, which an error lacks. Its number does not tell whether a transaction is open. */
     private void settleTransaction(InFlightCommand done) {
         if (!session.links().has(backend)) {
             lost();

@@ -3,6 +3,7 @@ package io.shareddb.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.replication.engine.mariadb.MariaDbFamily;
+import io.shareddb.replication.engine.parser.ClientCharset;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,7 @@ package io.shareddb.server.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,7 +32,6 @@ class SessionReferencesTest {
             strings = {
                 "SELECT 'CONNECTION_ID()', `CONNECTION_ID`, connection_id FROM t",
                 "SELECT s.connection_id()",
-                "SELECT IS_USED_LOCK('a') = CONNECTION_ID()",
                 "SELECT * FROM performance_schema.threads WHERE processlist_id = CONNECTION_ID()",
                 "CREATE VIEW v AS SELECT CONNECTION_ID() AS id"
             })
@@ -77,5 +77,11 @@ class SessionReferencesTest {
                 .contains(new KillStatement.Computed("(@a + 1)", true));
         assertThat(KillStatement.Computed.parse("KILL 1) AS SIGNED) FROM t UNION SELECT ((1"))
                 .isEmpty();
+    }
+
+    @Test
+    void ownerOfALockIsTranslatedToItsSession() {
+        assertThat(SessionReferences.withLockOwners("SELECT IS_USED_LOCK('a') = 7", true, Map.of(3L, 7L)))
+                .isEqualTo("SELECT CASE IFNULL(IS_USED_LOCK('a'), 0) WHEN 0 THEN NULL WHEN 3 THEN 7 ELSE 1 END = 7");
     }
 }

@@ -59,4 +59,11 @@ class CrashSuspectsTest {
         suspects.lost(STATEMENT);
         assertThat(suspects.refused(STATEMENT)).isEmpty();
     }
+
+    @Test
+    void suspectsExpire() {
+        endsEngine();
+        pass(Duration.ofMinutes(61));
+        assertThat(suspects.isEmpty()).isTrue();
+    }
 }

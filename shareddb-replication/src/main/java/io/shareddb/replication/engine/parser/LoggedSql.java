@@ -140,13 +140,22 @@ public record LoggedSql(String database, String text) {
         return false;
     }
 
-    /** The text with {@code '…'} for passwords in options of tables and bodies of routines. */
+    /** Returns the text with {@code '…'} for passwords in options of tables and bodies of routines. */
     public String withoutPasswords() {
         StringBuilder result = new StringBuilder();
         SqlTokens tokens = new SqlTokens(text, true);
         int copied = 0;
+        int checkDepth = 0; // of parentheses in a CHECK constraint, which compares a column and sets no password
+        boolean afterCheck = false;
         boolean secret = false;
         while (tokens.advance() != SqlTokens.Kind.END) {
+            if (checkDepth > 0 || (afterCheck && tokens.isSymbol('('))) {
+                checkDepth += tokens.isSymbol('(') ? 1 : tokens.isSymbol(')') ? -1 : 0;
+                afterCheck = false;
+                secret = false;
+                continue;
+            }
+            afterCheck = tokens.is("CHECK");
             if (secret && tokens.kind() == SqlTokens.Kind.STRING) {
                 result.append(text, copied, tokens.begin()).append("'…'");
                 copied = tokens.mark();
@@ -162,6 +171,8 @@ public record LoggedSql(String database, String text) {
                 || tokens.isSymbol(';')
                 || tokens.is("DEFAULT")
                 || tokens.is("COMMENT")
-                || tokens.is("ENUM");
+                || tokens.is("ENUM")
+                || tokens.isSymbol('<')
+                || tokens.isSymbol('!');
     }
 }

@@ -1,5 +1,8 @@
 package io.shareddb.replication.engine.parser;
 
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Cuts SQL text into tokens, one at a time and without copying. Comments are skipped; the content of executable ones
  * ({@code /*!…}, {@code /*M!…}) counts as SQL whatever version they name. One thread.
@@ -24,15 +27,31 @@ public final class SqlTokens {
 
     private final CharSequence sql;
     private final boolean backslashEscapes;
+    private final boolean ansiQuotes;
+    private @Nullable BitSet commentEnds; // offsets that close executable comments; null while there was none
+    private boolean inExecutableComment; // at the offset "scanned"
+    private int scanned; // comments before this offset are known, also after returnTo
     private int next;
     private int begin; // of the token, quotes included
     private Kind kind = Kind.END;
     private int start; // of what the token means: inside of quotes
     private int end;
 
+    /** Begins before the first token. {@code backslashEscapes} is false under {@code NO_BACKSLASH_ESCAPES}. */
     public SqlTokens(CharSequence sql, boolean backslashEscapes) {
+        this(sql, backslashEscapes, false);
+    }
+
+    /** With {@code ansiQuotes}, a backslash between double quotes is an ordinary character. */
+    public SqlTokens(CharSequence sql, boolean backslashEscapes, boolean ansiQuotes) {
         this.sql = sql;
         this.backslashEscapes = backslashEscapes;
+        this.ansiQuotes = ansiQuotes;
+    }
+
+    /** Tells whether the text up to the present token has an executable comment. */
+    public boolean sawExecutableComment() {
+        return commentEnds != null;
     }
 
     public Kind kind() {
@@ -40,16 +59,16 @@ public final class SqlTokens {
     }
 
     /** Where the present token ends, to come back to it with {@link #returnTo}. */
-    int mark() {
+    public int mark() {
         return next;
     }
 
     /** Where the present token begins in the text, its quotes included. */
-    int begin() {
+    public int begin() {
         return begin;
     }
 
-    void returnTo(int mark) {
+    public void returnTo(int mark) {
         next = mark;
     }
 
@@ -81,7 +100,7 @@ public final class SqlTokens {
                 yield Kind.NAME;
             }
             case '\'', '"' -> {
-                readQuoted(c, backslashEscapes);
+                readQuoted(c, escapesIn(c));
                 yield Kind.STRING;
             }
             case '@' -> readVariable();
@@ -104,7 +123,7 @@ public final class SqlTokens {
         }
         char c = peek(0);
         if (c == '`' || c == '\'' || c == '"') {
-            readQuoted(c, false);
+            readQuoted(c, escapesIn(c));
         } else {
             start = next;
             while (next < sql.length() && (isWord(sql.charAt(next)) || sql.charAt(next) == '.')) {
@@ -113,6 +132,10 @@ public final class SqlTokens {
             end = next;
         }
         return Kind.USER_VARIABLE;
+    }
+
+    private boolean escapesIn(char quote) {
+        return backslashEscapes && (quote == '\'' || (quote == '"' && !ansiQuotes));
     }
 
     private void readQuoted(char quote, boolean escapes) {
@@ -145,18 +168,33 @@ public final class SqlTokens {
                 }
             } else if (c == '/' && peek(1) == '*') {
                 skipComment();
-            } else if (c == '*' && peek(1) == '/') {
-                next += 2; // the end of an executable comment
+            } else if (c == '*' && peek(1) == '/' && (endsExecutableComment() || peek(2) != '*')) {
+                next += 2; // outside such a comment, this star multiplies if an ordinary comment follows it
             } else {
                 return;
             }
         }
     }
 
+    private boolean endsExecutableComment() {
+        BitSet ends = commentEnds;
+        if (ends != null && inExecutableComment && next >= scanned) {
+            inExecutableComment = false;
+            scanned = next + 1;
+            ends.set(next);
+        }
+        return ends != null && ends.get(next);
+    }
+
     private void skipComment() {
         next += 2;
         boolean executable = peek(0) == '!' || (peek(0) == 'M' && peek(1) == '!');
         if (executable) {
+            if (next >= scanned) {
+                commentEnds = commentEnds == null ? new BitSet() : commentEnds;
+                inExecutableComment = true;
+                scanned = next + 1;
+            }
             next += peek(0) == '!' ? 1 : 2;
             while (Character.isDigit(peek(0))) {
                 next++;
@@ -183,7 +221,7 @@ public final class SqlTokens {
                 || c >= 0x80;
     }
 
-    boolean isSymbol(char symbol) {
+    public boolean isSymbol(char symbol) {
         return kind == Kind.SYMBOL && sql.charAt(start) == symbol;
     }
 

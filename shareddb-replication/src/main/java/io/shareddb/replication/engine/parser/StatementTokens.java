@@ -1,8 +1,6 @@
 package io.shareddb.replication.engine.parser;
 
 import io.shareddb.replication.engine.parser.SqlTokens.Kind;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -12,27 +10,64 @@ import java.util.stream.IntStream;
  * only ends. Immutable.
  */
 final class StatementTokens {
-    /**
-     * One token.
-     *
-     * @param begin its first character, the quote included
-     * @param end behind its last one
-     * @param text unquoted
-     * @param upper the same in upper case
-     */
-    record Token(Kind kind, int begin, int end, String text, String upper) {}
+    /** A view of one token, which copies its text only on request. */
+    final class Token {
+        private final Kind kind;
+        private final int begin;
+        private final int end;
+
+        private Token(Kind kind, int begin, int end) {
+            this.kind = kind;
+            this.begin = begin;
+            this.end = end;
+        }
+
+        Kind kind() {
+            return kind;
+        }
+
+        /** Returns the offset of the first character, which may be a quote. */
+        int begin() {
+            return begin;
+        }
+
+        /** Returns the offset behind the last character. */
+        int end() {
+            return end;
+        }
+
+        /** Returns the text without quotes. */
+        String text() {
+            return read().text();
+        }
+
+        /** Returns {@link #text} in upper case. */
+        String upper() {
+            return read().upperText();
+        }
+
+        private SqlTokens read() {
+            SqlTokens cursor = new SqlTokens(sql.substring(begin, end), backslashEscapes);
+            cursor.advance();
+            return cursor;
+        }
+    }
+
+    private static final Kind[] KINDS = Kind.values();
 
     private final String sql;
-    private final List<Token> tokens = new ArrayList<>();
-    private final Token last;
+    private final boolean backslashEscapes;
+    private final TokenIndex tokens;
 
+    @SuppressWarnings("EnumOrdinal") // the index lives in memory only
     StatementTokens(String sql, boolean backslashEscapes) {
         this.sql = sql;
+        this.backslashEscapes = backslashEscapes;
+        this.tokens = new TokenIndex(sql.length());
         SqlTokens source = new SqlTokens(sql, backslashEscapes);
         while (source.advance() != Kind.END) {
-            tokens.add(new Token(source.kind(), source.begin(), source.mark(), source.text(), source.upperText()));
+            tokens.add(source.kind().ordinal(), source.begin(), source.mark());
         }
-        last = new Token(Kind.END, sql.length(), sql.length(), "", "");
     }
 
     int size() {
@@ -40,16 +75,22 @@ final class StatementTokens {
     }
 
     Token get(int index) {
-        return index >= 0 && index < tokens.size() ? tokens.get(index) : last;
+        return index >= 0 && index < tokens.size()
+                ? new Token(KINDS[tokens.kind(index)], tokens.begin(index), tokens.end(index))
+                : new Token(Kind.END, sql.length(), sql.length());
     }
 
     /** An unquoted keyword, in upper case. */
     boolean is(int index, String keyword) {
-        return get(index).kind() == Kind.WORD && get(index).upper().equals(keyword);
+        Token token = get(index);
+        return token.kind == Kind.WORD
+                && token.end - token.begin == keyword.length()
+                && sql.regionMatches(true, token.begin, keyword, 0, keyword.length());
     }
 
     boolean isSymbol(int index, char symbol) {
-        return get(index).kind() == Kind.SYMBOL && get(index).text().charAt(0) == symbol;
+        Token token = get(index);
+        return token.kind == Kind.SYMBOL && sql.charAt(token.begin) == symbol;
     }
 
     /** The statement ends before this. */

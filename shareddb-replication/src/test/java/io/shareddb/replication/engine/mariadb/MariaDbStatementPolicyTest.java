@@ -20,6 +20,7 @@ class MariaDbStatementPolicyTest {
     @ValueSource(
             strings = {
                 "KILL 17",
+                "SELECT 2*/* it's */3; RESET MASTER",
                 "SELECT 1; KILL QUERY 17",
                 "/*!40000 KILL QUERY 17 */",
                 "PREPARE s FROM 'KILL 17'",

@@ -571,6 +571,11 @@ class FollowerProxyIT {
             assertThat(leader.cluster.history.barriers()).isZero();
             statement.executeUpdate("INSERT INTO t (a) VALUES ('x')"); // in 7, says the leader
             assertThat(ProxyEngine.value(connection, "SELECT @@shareddb_seq")).isEqualTo("7");
+            assertThat(statement
+                            .executeQuery("SELECT @@shareddb_seq AS seq")
+                            .getMetaData()
+                            .getColumnLabel(1))
+                    .isEqualTo("seq");
             assertThat(where(connection)).isEqualTo("leader");
             statement.execute("SET @@shareddb_consistency = 'eventual'");
             assertThat(where(connection)).isEqualTo("follower");

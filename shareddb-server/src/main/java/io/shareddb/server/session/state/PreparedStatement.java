@@ -2,6 +2,8 @@ package io.shareddb.server.session.state;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.relay.ExecutionLayout;
 import io.shareddb.protocol.wire.CommandCode;
@@ -10,6 +12,7 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Packets;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.routing.ReadHint;
+import io.shareddb.server.routing.SessionPin;
 import io.shareddb.server.routing.Statement;
 import io.shareddb.server.routing.StatementClassifier;
 import io.shareddb.server.statistics.StatementCounter;
@@ -27,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class PreparedStatement {
     /** Longest long data that is held; more goes to the leader at once. */
     public static final int MAX_HELD_BYTES = 1 << 20;
+
+    /** An estimate of the heap that a statement or a piece of long data occupies beside its content. */
+    public static final int OVERHEAD_BYTES = 512;
 
     private static final int ID_OFFSET = Packets.HEADER_BYTES + 1;
     private static final Pattern LOCK_BY_PARAMETER =
@@ -46,6 +52,7 @@ public final class PreparedStatement {
     private @Nullable StatementCounter counter;
     private final List<ByteBuf> longData = new ArrayList<>(0); // ours
     private int longDataBytes;
+    private long countedBytes;
     private byte @Nullable [] types;
     private int typesCount;
     private long typesVersion;
@@ -176,6 +183,21 @@ public final class PreparedStatement {
         counter = found;
     }
 
+    /** Returns by how many bytes its heap has grown since the last call; after {@code closed}, it counts as 0. */
+    long recount(boolean closed) {
+        long before = countedBytes;
+        countedBytes = closed
+                ? 0
+                : OVERHEAD_BYTES * (1L + longData.size())
+                        + (sql == null ? 0 : sql.length)
+                        + template.length()
+                        + longDataBytes
+                        + (types == null ? 0 : types.length)
+                        + SessionPin.retainedBytes(statement.leaves())
+                        + statement.detail().length();
+        return countedBytes - before;
+    }
+
     // Long data.
 
     /**
@@ -186,8 +208,9 @@ public final class PreparedStatement {
         if (longDataAt != null || longDataBytes + packet.readableBytes() > MAX_HELD_BYTES) {
             return false;
         }
-        longData.add(packet);
+        longData.add(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(packet))); // a slice would retain its whole buffer
         longDataBytes += packet.readableBytes();
+        packet.release();
         return true;
     }
 

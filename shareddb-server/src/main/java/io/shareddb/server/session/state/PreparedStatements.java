@@ -12,6 +12,7 @@ public final class PreparedStatements {
 
     private final Map<Long, PreparedStatement> statements = new HashMap<>();
     private long nextId = 1;
+    private long retainedBytes;
     private @Nullable PreparedStatement last;
 
     /** Gives {@code statement} an id; the others as for {@link PreparedStatement}. */
@@ -42,6 +43,7 @@ public final class PreparedStatements {
     public void remove(PreparedStatement statement) {
         statements.remove(statement.id());
         statement.forgetLongData();
+        retainedBytes += statement.recount(true);
         if (last == statement) {
             last = null;
         }
@@ -61,6 +63,18 @@ public final class PreparedStatements {
     public void clear() {
         statements.values().forEach(PreparedStatement::forgetLongData);
         statements.clear();
+        retainedBytes = 0;
         last = null;
+    }
+
+    /** Updates {@link #retainedBytes} after {@code statement} was added or has changed. */
+    public void recount(PreparedStatement statement) {
+        if (statements.containsKey(statement.id())) {
+            retainedBytes += statement.recount(false);
+        }
+    }
+
+    long retainedBytes() {
+        return retainedBytes;
     }
 }

@@ -23,6 +23,7 @@ public final class SessionSettings {
     /** From here on it is {@link #isLong}: what one command more may add has room. */
     private static final int MANY_ENTRIES = 64;
 
+    private static final long ENTRY_BYTES = 128;
     private static final int MAX_ENTRIES = 2 * MANY_ENTRIES;
     private static final Set<String> ACCESS = Set.of("tx_read_only", "transaction_read_only");
     private static final Pattern WORD = Pattern.compile("[a-z0-9_]+");
@@ -35,6 +36,7 @@ public final class SessionSettings {
 
     private final List<Entry> entries = new ArrayList<>();
     private long version;
+    private long retainedBytes;
     private boolean overflowed;
     private String database = "";
     private boolean autoIsNull;
@@ -59,6 +61,10 @@ public final class SessionSettings {
         } else {
             entries.add(new Entry(++version, names, sql, leaderOnly));
         }
+        retainedBytes = entries.stream()
+                .mapToLong(entry ->
+                        ENTRY_BYTES + entry.names().length() + entry.sql().length())
+                .sum();
         List<String> variables = Arrays.asList(names.split(",", -1));
         if (variables.contains("WAIT_TIMEOUT")) {
             Matcher seconds = WAIT_TIMEOUT.matcher(sql);
@@ -151,5 +157,9 @@ public final class SessionSettings {
         return entries.stream()
                 .filter(entry -> entry.version() > applied && (leader || !entry.leaderOnly()))
                 .toList();
+    }
+
+    long retainedBytes() {
+        return retainedBytes;
     }
 }

@@ -2,11 +2,11 @@ package io.shareddb.server.session.state;
 
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.replication.engine.parser.ClientCharset;
 import io.shareddb.server.backend.ConnectionRole;
 import io.shareddb.server.cluster.SessionDefaults;
 import io.shareddb.server.programs.ProgramState;
 import io.shareddb.server.proxy.config.ProxyMetrics;
-import io.shareddb.server.routing.ClientCharset;
 import io.shareddb.server.routing.Consistency;
 import io.shareddb.server.routing.SessionPin;
 import io.shareddb.server.routing.SessionPin.Reason;
@@ -104,7 +104,7 @@ public final class SessionState {
         return writerStatus.has(StatusFlag.IN_TRANSACTION);
     }
 
-    public void transactionEnded() {
+    private void transactionEnded() {
         writerStatus = writerStatus.without(StatusFlag.IN_TRANSACTION);
         lastStatus = lastStatus.without(StatusFlag.IN_TRANSACTION);
     }
@@ -349,6 +349,12 @@ public final class SessionState {
 
     public PreparedStatements prepared() {
         return prepared;
+    }
+
+    /** Returns an estimate of the heap that the client's statements, settings and names occupy, in bytes. */
+    public long retainedBytes() {
+        long bytes = prepared.retainedBytes() + journal.retainedBytes();
+        return marks.isEmpty() ? bytes : bytes + SessionPin.retainedBytes(marks);
     }
 
     /** The session is over, or starts over. */

@@ -1,0 +1,96 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Valid but large requests end no operator, although each one has a heap of only 96 MB. */
+@OnFeatureCluster
+class MemoryBoundsIT {
+    private final TestCluster cluster;
+    private final String database;
+    private final List<Long> operators;
+
+    MemoryBoundsIT(TestCluster cluster, TestDatabase database) {
+        this.cluster = cluster;
+        this.database = database.name();
+        this.operators = operators();
+    }
+
+    private List<Long> operators() {
+        return cluster.nodes().stream().map(TestNode::operatorPid).toList();
+    }
+
+    @AfterEach
+    void noOperatorHasRestarted() {
+        assertThat(operators()).isEqualTo(operators);
+    }
+
+    @Test
+    void insertOfManyShortRows() throws SQLException {
+        try (Connection connection = cluster.follower().connect(database);
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE t (a INT)");
+            assertThat(statement.executeUpdate("INSERT INTO t VALUES (1)" + ",(1)".repeat(249_999)))
+                    .isEqualTo(250_000);
+        }
+    }
+
+    @Test
+    void largeStatementsOfManyClientsAtOnce() throws Exception {
+        String sql = "SELECT LENGTH('" + "x".repeat(900_000) + "')";
+        TestNode follower = cluster.follower();
+        Callable<List<String>> client = () -> {
+            try (Connection connection = follower.connect(database);
+                    Statement statement = connection.createStatement()) {
+                return Engines.column(statement, sql);
+            }
+        };
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<List<String>> answer : threads.invokeAll(Collections.nCopies(120, client))) {
+                assertThat(answer.get()).containsExactly("900000");
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    @Test
+    void preparedStatementsEndWithAnErrorThatNamesTheLimit() throws SQLException {
+        String options = "&useServerPrepStmts=true&emulateUnsupportedPstmts=false";
+        List<PreparedStatement> prepared = new ArrayList<>();
+        try (Connection connection = cluster.follower().connect(database, options)) {
+            String padding = "x".repeat(900_000);
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 150; i++) {
+                            prepared.add(connection.prepareStatement("SELECT '" + i + padding + "' AS a"));
+                        }
+                    })
+                    .isInstanceOfSatisfying(SQLException.class, e -> assertThat(e.getErrorCode())
+                            .isEqualTo(1461));
+            prepared.get(0).close();
+            prepared.get(1).close();
+            try (PreparedStatement next = connection.prepareStatement("SELECT '" + padding + "' AS a")) {
+                assertThat(next.execute()).isTrue();
+            }
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.shareddb.server.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.server.proxy.config.ProxyConfig;
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Runs random sessions through a proxy and on the plain engine, which is the model. Both must give the same answers
+ * and keep the same rows, whatever errors the application raises.
+ */
+@Tag(Tags.RANDOM)
+@Tag(Tags.MARIADB) // asks the model with @@in_transaction
+class TransactionModelIT {
+    private static final int STEPS = Depth.rounds("shareddb.transactions.steps", 500, 20_000);
+    private static final String ROWS = "SELECT GROUP_CONCAT(id ORDER BY id) FROM t";
+
+    /** Errors by which an engine or a node reports a rollback, a shutdown or a change of the leader. */
+    private static final List<Integer> MISLEADING_ERRORS = List.of(1047, 1053, 1180, 1205, 1213, 1290, 1614, 1927);
+
+    @TempDir
+    static Path directory;
+
+    @SuppressWarnings("NullAway.Init") // by startEngine
+    private static ProxyEngine engine;
+
+    private final TestProxy leader;
+    private final TestProxy follower;
+    private final List<String> trace = new ArrayList<>();
+    private long epoch = 1;
+
+    TransactionModelIT() throws IOException {
+        ProxyConfig config = TestProxy.config()
+                .withWaits(Duration.ofSeconds(10), Duration.ofMillis(1))
+                .withPatience(Duration.ofSeconds(10), Duration.ofMillis(50));
+        leader = TestProxy.leading(engine, config);
+        follower = TestProxy.following(leader, engine, config);
+    }
+
+    @BeforeAll
+    static void startEngine() throws Exception {
+        engine = ProxyEngine.started(directory);
+    }
+
+    @AfterAll
+    static void stopEngine() {
+        engine.close();
+    }
+
+    @BeforeEach
+    void define() throws SQLException {
+        for (String database : List.of("model", "actual")) {
+            engine.execute(
+                    "CREATE OR REPLACE DATABASE " + database,
+                    "USE " + database,
+                    "CREATE TABLE t (id INT PRIMARY KEY)",
+                    "CREATE TRIGGER busy BEFORE INSERT ON t FOR EACH ROW"
+                            + " IF NEW.id % 7 = 0 THEN SIGNAL SQLSTATE '40001' SET MYSQL_ERRNO = 1213; END IF",
+                    "CREATE PROCEDURE begins(n INT) BEGIN START TRANSACTION; REPLACE INTO t VALUES (n);"
+                            + " SIGNAL SQLSTATE '45000'; END",
+                    "CREATE PROCEDURE commits() BEGIN COMMIT; SIGNAL SQLSTATE '40001'; END",
+                    "CREATE PROCEDURE rolls_back() BEGIN ROLLBACK; SIGNAL SQLSTATE '45000'; END");
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        follower.close();
+        leader.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void randomSessionMatchesThePlainEngine(boolean throughFollower) throws SQLException {
+        Random random = new Random(Seed.of(1));
+        TestProxy proxy = throughFollower ? follower : leader;
+        try (Connection model = TestProxy.connectTo(engine.port(), "model", ProxyEngine.CLIENT, "");
+                Connection actual = TestProxy.connectTo(proxy.port(), "actual", ProxyEngine.CLIENT, "")) {
+            for (int step = 0; step < STEPS; step++) {
+                switch (random.nextInt(40)) {
+                    case 0 -> idle(proxy);
+                    case 1 -> changeLeader(model, actual);
+                    default -> compare(model, actual, statement(random));
+                }
+                assertThat(engine.value(ROWS.replace(" t", " actual.t")))
+                        .as(this::lastSteps)
+                        .isEqualTo(engine.value(ROWS.replace(" t", " model.t")));
+            }
+        }
+    }
+
+    private static String statement(Random random) {
+        int id = random.nextInt(60);
+        int error = MISLEADING_ERRORS.get(random.nextInt(MISLEADING_ERRORS.size()));
+        String state = List.of("40001", "45000", "HY000", "XA102").get(random.nextInt(4));
+        List<String> statements = List.of(
+                "BEGIN",
+                "BEGIN",
+                "COMMIT",
+                "ROLLBACK",
+                "SAVEPOINT s",
+                "ROLLBACK TO s",
+                "SET autocommit = " + Math.min(1, id % 4),
+                "INSERT INTO t VALUES (" + id + ")",
+                "INSERT INTO t VALUES (" + id + "), (" + (id + 60) + ")",
+                "DELETE FROM t WHERE id % 9 = " + id % 9,
+                "SIGNAL SQLSTATE '" + state + "' SET MYSQL_ERRNO = " + error,
+                "CALL begins(" + id + ")",
+                "CALL commits()",
+                "CALL rolls_back()",
+                "CREATE TABLE t (id INT)", // fails after its implicit commit
+                ROWS,
+                ROWS);
+        return statements.get(random.nextInt(statements.size()));
+    }
+
+    private void compare(Connection model, Connection actual, String sql) {
+        trace.add(sql);
+        assertThat(answer(actual, sql)).as(this::lastSteps).isEqualTo(answer(model, sql));
+    }
+
+    /** Waits until the proxy has released the engine connection of a session that became idle later. */
+    private void idle(TestProxy proxy) throws SQLException {
+        trace.add("(idle)");
+        try (Connection other = proxy.connect()) {
+            ProxyEngine.value(other, "SELECT 1");
+            long before = proxy.proxy.metrics().counters().rests();
+            ProxyEngine.value(other, "SELECT 1");
+            TestProxy.eventually(() -> proxy.proxy.metrics().counters().rests() > before);
+        }
+    }
+
+    /** A change of the leader may end an open transaction, but then its commit must fail. */
+    private void changeLeader(Connection model, Connection actual) throws SQLException {
+        trace.add("(new leader, COMMIT)");
+        boolean open = ProxyEngine.value(model, "SELECT @@in_transaction").equals("1");
+        epoch++;
+        leader.cluster.leaderless(true);
+        follower.cluster.leaderless(true);
+        leader.cluster.leading(epoch);
+        follower.cluster.following(epoch, FakeCluster.B, leader.port());
+        String commit = answer(actual, "COMMIT");
+        boolean committed = commit.startsWith("OK");
+        assertThat(committed || open).as(() -> commit + lastSteps()).isTrue();
+        answer(model, committed ? "COMMIT" : "ROLLBACK");
+    }
+
+    private static String answer(Connection connection, String sql) {
+        try (Statement statement = connection.createStatement()) {
+            if (!statement.execute(sql)) {
+                return "OK " + statement.getUpdateCount();
+            }
+            ResultSet row = statement.getResultSet();
+            return row.next() ? String.valueOf(row.getString(1)) : "no row";
+        } catch (SQLException e) {
+            return "error " + e.getErrorCode() + " " + e.getSQLState();
+        }
+    }
+
+    private String lastSteps() {
+        return trace.subList(Math.max(0, trace.size() - 15), trace.size()).toString();
+    }
+}
