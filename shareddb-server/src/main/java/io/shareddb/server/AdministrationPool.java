@@ -5,6 +5,7 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.DataSourceFactory;
+import io.shareddb.replication.engine.InternalSessions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -26,6 +27,7 @@ final class AdministrationPool implements DataSourceFactory {
         HikariConfig config = new HikariConfig();
         config.setPoolName("administration-" + port);
         config.setDataSource(source(host, port, account));
+        config.setConnectionInitSql(InternalSessions.SETUP);
         config.setMaximumPoolSize(MAX_CONNECTIONS);
         config.setMinimumIdle(0);
         config.setIdleTimeout(IDLE.toMillis());
@@ -43,6 +45,7 @@ final class AdministrationPool implements DataSourceFactory {
                 + "?sslMode=DISABLED&allowPublicKeyRetrieval=true&connectTimeout=3000"
                 // Connector/J would ask for MySQL's default collation, which older versions of MariaDB lack.
                 + "&connectionCollation=utf8mb4_general_ci"
+                + "&sessionVariables=" + InternalSessions.NO_LIMITS.replace(" ", "") // for the driver's own queries
                 + "&socketTimeout=" + WAIT.toMillis() + "&maxAllowedPacket=" + MAX_PACKET_BYTES);
         source.setUser(account.user());
         source.setPassword(account.password());
@@ -73,6 +76,12 @@ final class AdministrationPool implements DataSourceFactory {
     /** Applies the URL's socket timeout to the login only, because statements may take hours. */
     private static final class EngineDataSource extends MysqlDataSource {
         private static final long serialVersionUID = 1;
+
+        /** HikariCP waits this many seconds for pending connections when it closes. The superclass returns 0. */
+        @Override
+        public int getLoginTimeout() {
+            return (int) WAIT.toSeconds();
+        }
 
         @Override
         public Connection getConnection(String user, String password) throws SQLException {

@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -70,13 +69,13 @@ public final class IdempotencyKeys {
             if (key.isEmpty() || request.dryRun() || !caller.scope().includes(Scope.WRITE)) {
                 return endpoint.handler().handle(request);
             }
-            byte[] body = request.bytes();
+            Request buffered = request.withBody(request.bytes());
             String id = hash(caller.name(), caller.scope(), caller.login() == null, key.get());
-            String fingerprint = hash(endpoint.method(), endpoint.path(), new TreeMap<>(request.path()), body);
+            String fingerprint = hash(endpoint.method(), endpoint.path(), buffered.fingerprint());
             if (!claim(id, fingerprint)) {
                 return replay(id, fingerprint);
             }
-            return execute(endpoint.handler(), request.withBody(body), id, fingerprint);
+            return execute(endpoint.handler(), buffered, id, fingerprint);
         };
     }
 

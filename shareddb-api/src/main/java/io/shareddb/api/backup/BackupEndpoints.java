@@ -140,11 +140,17 @@ final class BackupEndpoints implements EndpointGroup {
             return Preview.allowing(node.name() + " makes and keeps the backup. Writes go on.");
         }
         NodeId id = new NodeId(node.memberId());
+        Request canonical = request.withBody(JsonResponses.json(
+                List.of(order.name(), kind, body.path("verify").asBoolean()))); // forwarding changes the body
         return operations
-                .repeated(request, "backup", null)
+                .repeated(canonical, "backup", null)
                 .orElseGet(() -> id.equals(catalog.nodes().own())
                         ? operations.start(
-                                request, "backup", "Backup " + order.name(), null, Job.task(host, job -> backups.create(
+                                canonical,
+                                "backup",
+                                "Backup " + order.name(),
+                                null,
+                                Job.task(host, job -> backups.create(
                                                 order, body.path("verify").asBoolean(), job)
                                         .view()))
                         : forward(id, ALL, request, JsonResponses.json(body.put("node", id.value()))));
@@ -189,9 +195,22 @@ final class BackupEndpoints implements EndpointGroup {
         }
         StoredBackup received =
                 Job.run(host, Optional.empty(), job -> backups.receive(order, database, request.body(), job));
-        return operations.start(
-                request, "upload", "Check " + order.name(), null, Job.task(host, job -> backups.accept(received, job)
-                        .view()));
+        try {
+            Request canonical =
+                    request.withBody(JsonResponses.json(received.backup().bytes()));
+            Optional<Response> repeated = operations.repeated(canonical, "upload", null);
+            if (repeated.isPresent()) {
+                received.delete();
+                return repeated.get();
+            }
+            return operations.start(
+                    canonical, "upload", "Check " + order.name(), null, Job.task(host, job -> backups.accept(
+                                    received, job)
+                            .view()));
+        } catch (ProblemException refused) {
+            received.delete(); // no operation would verify the file, and retention would never delete it
+            throw refused;
+        }
     }
 
     private static String name(String given, String otherwise) {

@@ -6,6 +6,7 @@ import io.shareddb.protocol.auth.Digests;
 import io.shareddb.replication.dump.Account;
 import io.shareddb.replication.dump.DumpException;
 import io.shareddb.replication.dump.TableChecksum;
+import io.shareddb.replication.scratch.ClusterContext;
 import io.shareddb.replication.scratch.DumpLoader;
 import io.shareddb.replication.scratch.LogReplay;
 import io.shareddb.replication.scratch.ScratchEngine;
@@ -16,11 +17,13 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,7 +92,12 @@ final class PastStates implements AutoCloseable {
         InputStream file = stored.open(0, backup.bytes(), offset -> job.percent(100.0 * offset / backup.bytes()));
         Optional<String> note;
         try (InputStream sql = host.settings().codec().decode(new DigestInputStream(file, digest))) {
-            note = new DumpLoader(engine, own).load(sql, backup.database(), job.workspace());
+            note = (own
+                            ? DumpLoader.ofOwnDump(engine)
+                            : DumpLoader.ofUpload(engine, new ClusterContext(() -> host.engine()
+                                    .access()
+                                    .administration())))
+                    .load(sql, backup.database(), job.workspace());
         } catch (DumpException e) {
             throw new DumpException((own ? backup.file() : backup.name()) + ": " + e.getMessage(), e);
         }
@@ -97,9 +105,11 @@ final class PastStates implements AutoCloseable {
             throw new DumpException(backup.file() + " is not the file that its manifest describes");
         }
         List<TableChecksum> tables = engine.checksums(job.workspace());
-        Set<TableChecksum> found = Set.copyOf(tables);
+        Map<List<String>, TableChecksum> found = tables.stream()
+                .collect(Collectors.toMap(table -> List.of(table.database(), table.name()), table -> table));
         for (TableChecksum table : backup.tables()) {
-            if (own && !found.contains(table)) {
+            TableChecksum loaded = found.get(List.of(table.database(), table.name()));
+            if (own && (loaded == null || !table.isConfirmedBy(loaded))) {
                 throw new DumpException(backup.file() + ": the rows of " + table.database() + "." + table.name()
                         + " differ from the manifest");
             }

@@ -55,7 +55,10 @@ record RowFilter(TableStructure.Field column, Operator operator, String value) {
     }
 
     String condition() {
-        return String.format(Locale.ROOT, operator.sql, Sql.name(column.name()));
+        String name = Sql.name(column.name());
+        // A FLOAT is shown with six digits, and no DOUBLE with these digits equals it.
+        boolean rounded = column.type().startsWith("float") && operator.compareTo(Operator.LE) <= 0;
+        return String.format(Locale.ROOT, operator.sql, rounded ? "CAST(CAST(" + name + " AS CHAR) AS DOUBLE)" : name);
     }
 
     /** Fills the condition's place, if it has one; returns the next one. */

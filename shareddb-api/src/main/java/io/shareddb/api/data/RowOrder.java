@@ -8,6 +8,7 @@ import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.cluster.member.ClusterJson;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param columns the column that was asked for, and those of the key
  */
 record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolean descending) {
+    private static final long DAY_SECONDS = 86_400;
+
     /** Engines compare such values otherwise than they sort them, or look at their beginning alone. */
     private static final Set<String> UNSUITABLE = Set.of(
             "enum", "set", "tinytext", "text", "mediumtext", "longtext", "tinyblob", "blob", "mediumblob", "longblob");
@@ -66,14 +69,34 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
                                 && !UNSUITABLE.contains(column.type().split("[( ]", 2)[0]));
     }
 
-    /** The place of a row, for {@link #after}; empty where there is none. */
+    /** Returns the expressions that a query selects behind the table's columns, for {@link #place}. */
+    List<String> extraValues() {
+        return columns.stream()
+                .filter(RowOrder::isTimestamp)
+                .map(RowOrder::compared)
+                .toList();
+    }
+
+    private static boolean isTimestamp(TableStructure.Field column) {
+        return column.type().startsWith("timestamp");
+    }
+
+    /** A local time is ambiguous when summer time ends, so a {@code TIMESTAMP} is compared as seconds since 1970. */
+    private static String compared(TableStructure.Field column) {
+        String name = Sql.name(column.name());
+        return isTimestamp(column) ? "IF(" + name + " IS NULL, NULL, IFNULL(UNIX_TIMESTAMP(" + name + "), 0))" : name;
+    }
+
+    /** Returns the place of a row with its {@link #extraValues}, for {@link #after}; empty if it has none. */
     Optional<String> place(List<byte @Nullable []> row) {
         if (!hasPlaces()) {
             return Optional.empty();
         }
         ArrayNode values = ClusterJson.mapper().createArrayNode();
+        int extra = table.columns().size();
         for (TableStructure.Field column : columns) {
-            byte[] value = row.get(table.columns().indexOf(column));
+            byte[] value =
+                    row.get(isTimestamp(column) ? extra++ : table.columns().indexOf(column));
             String text = value == null
                     ? null
                     : column.form() == ColumnForm.BINARY
@@ -123,7 +146,22 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
                     Problem.badRequest("after: " + place + " (expected: \"next\" of an answer in the same order)"));
         }
         Builder builder = new Builder(values);
-        return new Condition(builder.from(0), builder.places, builder.given);
+        return new Condition(builder.from(0) + indexRange(values.get(0)), builder.places, builder.given);
+    }
+
+    /** Returns a loose bound on a leading {@code TIMESTAMP} column, with which the engine can use an index. */
+    private String indexRange(@Nullable String seconds) {
+        TableStructure.Field first = columns.get(0);
+        if (!isTimestamp(first) || seconds == null || !seconds.matches("\\d{7,10}(\\.\\d+)?")) {
+            return "";
+        }
+        long bound = new BigDecimal(seconds).longValue() + (descending ? DAY_SECONDS : -DAY_SECONDS);
+        String name = Sql.name(first.name());
+        return bound > Integer.MAX_VALUE
+                ? ""
+                : descending
+                        ? " AND (" + name + " <= FROM_UNIXTIME(" + bound + ") OR " + name + " IS NULL)"
+                        : " AND " + name + " >= FROM_UNIXTIME(" + bound + ")";
     }
 
     /** {@code a > ? OR (a = ? AND (b > ? OR …))}, with NULL in front of everything else. */
@@ -138,7 +176,7 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
 
         private String from(int at) {
             TableStructure.Field column = columns.get(at);
-            String name = Sql.name(column.name());
+            String name = compared(column);
             boolean last = at == columns.size() - 1;
             String value = values.get(at);
             if (value == null) {
@@ -161,7 +199,10 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
         }
 
         private void add(TableStructure.Field column, String value) {
-            places.add(column);
+            places.add(
+                    isTimestamp(column)
+                            ? new TableStructure.Field(column.name(), "decimal", true, null, null, null)
+                            : column);
             given.add(value);
         }
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,7 +110,8 @@ record RowPage(
 
     /** Writes the rows, whether there are more, and the place of the last one. */
     private void rows(SqlSession session, JsonGenerator out, CountingStream bytes) throws SQLException, IOException {
-        String sql = sql(table.columns().stream().map(this::selected).collect(Collectors.joining(", ")))
+        String sql = sql(Stream.concat(table.columns().stream().map(this::selected), order.extraValues().stream())
+                        .collect(Collectors.joining(", ")))
                 + order.clause() + " LIMIT " + (limit + 1L) + " OFFSET " + offset;
         Optional<String> place = Optional.empty();
         boolean more;
@@ -148,6 +150,9 @@ record RowPage(
             }
         }
         out.writeEndArray();
+        for (int extra = order.extraValues().size(); extra > 0; extra--) {
+            row.add(rows.getBytes(index++));
+        }
         return row;
     }
 

@@ -20,6 +20,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.Base64;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class Values {
     static final String BASE64 = "base64";
 
+    private static final Pattern ZEROFILL = Pattern.compile("^0+(?=\\d)"); // which JSON forbids
     private static final int PIECE_CHARACTERS = 4096;
     private static final BigInteger LARGEST_NUMBER = BigInteger.TWO.pow(53);
     private static final int LARGEST_EXPONENT = 400; // of what a column can hold; text of others would take the heap
@@ -73,7 +75,7 @@ final class Values {
         switch (form) {
             case INTEGER -> writeInteger(out, new BigInteger(ascii(value)));
             case BIT -> writeInteger(out, new BigInteger(1, value));
-            case FLOAT -> out.writeNumber(ascii(value));
+            case FLOAT -> out.writeNumber(ZEROFILL.matcher(ascii(value)).replaceFirst(""));
             case DECIMAL -> out.writeString(ascii(value));
             case BINARY -> out.writeBinary(value);
             case JSON, TEXT -> writeText(out, value);

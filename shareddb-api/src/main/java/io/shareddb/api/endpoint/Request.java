@@ -1,17 +1,22 @@
 package io.shareddb.api.endpoint;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.http.JsonResponses;
 import io.shareddb.api.http.Operations;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.protocol.auth.Digests;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What a handler is asked. One thread.
@@ -151,7 +156,28 @@ public record Request(
 
     /** The same request with a body that can be read again. */
     public Request withBody(byte[] bytes) {
-        return new Request(caller, path, query, accept, new ByteArrayInputStream(bytes), client);
+        return new Request(caller, path, query, accept, new BufferedBody(bytes), client);
+    }
+
+    /**
+     * Returns a hash of the parameters and the body, which tells two requests with one idempotency key apart. The body
+     * counts if it was set by {@link #withBody}, also after it was read.
+     */
+    public String fingerprint() {
+        byte[] content = body instanceof BufferedBody buffered ? buffered.content() : new byte[0];
+        return HexFormat.of()
+                .formatHex(Digests.sha256(
+                        JsonResponses.json(List.of(new TreeMap<>(path), new TreeMap<>(query), content))));
+    }
+
+    private static final class BufferedBody extends ByteArrayInputStream {
+        BufferedBody(byte[] content) {
+            super(content);
+        }
+
+        byte[] content() {
+            return buf;
+        }
     }
 
     /** Reads the body, which is possible once. */

@@ -1,12 +1,15 @@
 package io.shareddb.api.history;
 
+import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What matters of a table's present definition when its rows are reverted.
@@ -14,12 +17,21 @@ import java.util.List;
  * @param columns names in order
  * @param generated names of the columns that the engine computes
  * @param cascades foreign keys that change other rows along with this table's
+ * @param charsets the name of the character set of each collation that the table had then
  */
-record CurrentTable(List<String> columns, List<String> generated, boolean hasTriggers, List<Cascade> cascades) {
+record CurrentTable(
+        List<String> columns,
+        List<String> generated,
+        boolean hasTriggers,
+        boolean transactional,
+        List<Cascade> cascades,
+        Map<Integer, String> charsets) {
     private static final String COLUMNS =
             "SELECT column_name FROM information_schema.columns WHERE table_schema=? AND table_name=?";
     private static final String TRIGGERS =
             "SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema=? AND event_object_table=?";
+    private static final String INNODB =
+            "SELECT 1 FROM information_schema.tables WHERE table_schema=? AND table_name=? AND engine='InnoDB'";
     private static final String CASCADES =
             "SELECT constraint_schema, table_name, constraint_name FROM information_schema.referential_constraints"
                     + " WHERE unique_constraint_schema=? AND referenced_table_name=?"
@@ -44,7 +56,23 @@ record CurrentTable(List<String> columns, List<String> generated, boolean hasTri
                 column(rows(catalog, COLUMNS + " ORDER BY ordinal_position", name), 0),
                 column(rows(catalog, COLUMNS + " AND generation_expression<>''", name), 0),
                 !rows(catalog, TRIGGERS, name).isEmpty(),
-                cascades);
+                !rows(catalog, INNODB, name).isEmpty(),
+                cascades,
+                charsets(catalog, then));
+    }
+
+    private static Map<Integer, String> charsets(Connection catalog, TableMapEvent then) throws SQLException {
+        Map<Integer, String> charsets = new HashMap<>();
+        for (int id :
+                then.columns().stream().map(RowColumn::collation).distinct().toList()) {
+            String question = "SELECT character_set_name FROM information_schema.%s WHERE id=" + id;
+            List<List<String>> found = rows(catalog, question.replace("%s", "collations"));
+            if (found.isEmpty()) { // MariaDB lists its newer collations only here
+                found = rows(catalog, question.replace("%s", "collation_character_set_applicability"));
+            }
+            charsets.put(id, found.get(0).get(0));
+        }
+        return charsets;
     }
 
     private static List<String> column(List<List<String>> rows, int index) {

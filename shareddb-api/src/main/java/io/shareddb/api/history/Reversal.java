@@ -7,8 +7,8 @@ import io.shareddb.api.store.ClusterTables;
 import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.replication.archive.TransactionRecord;
+import io.shareddb.replication.history.ExactChange;
 import io.shareddb.replication.history.LoggedRow;
-import io.shareddb.replication.history.RowChange;
 import io.shareddb.replication.history.TableCounts;
 import io.shareddb.replication.history.TransactionDecoder;
 import io.shareddb.replication.history.TransactionOverview;
@@ -47,6 +47,9 @@ final class Reversal {
     private final Map<Long, RevertedTable> tables = new HashMap<>();
     private final Map<String, TableCounts> counts = new LinkedHashMap<>();
     private final List<Conflict> conflicts = new ArrayList<>();
+    private List<ExactChange> changes = List.of();
+    private List<LoggedRow> logged = List.of();
+    private long irreversibleRows; // written to tables without transactions
 
     /**
      * Changes nothing yet.
@@ -106,10 +109,10 @@ final class Reversal {
     /** @param level {@code ok}, {@code warn} or {@code error} */
     record Check(String level, String text) {}
 
-    /** Does everything and takes it back. */
+    /** Finds the conflicts, and executes no write. */
     Result preview() throws SQLException {
         try {
-            revertAll();
+            plan();
             return result(null);
         } finally {
             run("ROLLBACK");
@@ -120,20 +123,28 @@ final class Reversal {
     Result execute() throws SQLException {
         boolean done = false;
         try {
-            revertAll();
+            plan();
+            if (allowed()) {
+                revertAll();
+            }
             if (!allowed()) {
 
                 throw new ProblemException(new Problem(
                         409,
                         "changed-since",
                         conflicts.size() + " rows have changed since transaction " + transaction.seq(),
-                        "they include " + places() + "; nothing was reverted",
+                        "they include " + places() + (irreversibleRows == 0 ? "; nothing was reverted" : partial()),
                         "Ask with ?dryRun=true for all of them; \"onConflict\": \"keep\" leaves them as they are, \"overwrite\""
                                 + " reverts them too."));
             }
             run("COMMIT");
             done = true;
             return result(session.origin().seq());
+        } catch (SQLException e) {
+            if (irreversibleRows > 0) {
+                throw refused(String.valueOf(e.getMessage()));
+            }
+            throw e;
         } finally {
             if (!done) {
                 run("ROLLBACK");
@@ -181,8 +192,9 @@ final class Reversal {
                 .collect(Collectors.joining(", "));
     }
 
-    private void revertAll() throws SQLException {
-        List<RowChange> changes = TransactionDecoder.changes(transaction, 0, MOST_ROWS, MOST_BYTES);
+    /** Reads the transaction, and compares its rows with the present ones. */
+    private void plan() throws SQLException {
+        changes = ExactChange.allOf(transaction, MOST_ROWS, MOST_BYTES);
         TransactionOverview whole = TransactionDecoder.overview(transaction, 2L * MOST_BYTES);
         if (!whole.complete() || whole.rows() != changes.size()) {
             throw refused("it is too large (expected: at most " + MOST_ROWS + " rows, which take " + (MOST_BYTES >> 20)
@@ -198,32 +210,62 @@ final class Reversal {
         if (whole.tables().stream().map(TableCounts::name).anyMatch(Reversal::isOfSystem)) {
             throw refused("it changed accounts, tokens, secrets or the audit log");
         }
-        List<LoggedRow> logged = prepare(changes);
-        run("SET time_zone='+00:00', sql_mode='NO_AUTO_VALUE_ON_ZERO'"); // values as the history has them
+        logged = prepare();
+        run("SET time_zone='+00:00', sql_mode='NO_AUTO_VALUE_ON_ZERO,STRICT_ALL_TABLES,ALLOW_INVALID_DATES',"
+                + " sql_safe_updates=0, sql_auto_is_null=0, foreign_key_checks=1, unique_checks=1,"
+                + " completion_type='NO_CHAIN'");
         run("START TRANSACTION");
+        Set<String> changedTables =
+                whole.tables().stream().map(TableCounts::name).collect(Collectors.toSet());
         for (int i = changes.size() - 1; i >= 0; i--) {
-            RowChange change = changes.get(i);
-            RevertedTable table = table(change.table());
-            int position = i;
-            if (change.change().kind() == Kind.DELETE) {
-                table.current().cascades().forEach(key -> cascaded.add(key.database() + "." + key.table()));
-            }
-            List<Conflict> found =
-                    table.revert(change.change(), () -> logged.get(position), onConflict == OnConflict.OVERWRITE);
-            if (found.isEmpty() || onConflict == OnConflict.OVERWRITE) {
-                String name = change.table().name();
-                counts.merge(
-                        name, TableCounts.one(name, opposite(change.change().kind())), TableCounts::plus);
-            }
-            found.stream().limit(Math.max(0, MOST_CONFLICTS - conflicts.size())).forEach(conflicts::add);
+            ExactChange change = changes.get(i);
+            count(change, table(change.table()).plan(change.change(), changedTables));
         }
     }
 
+    private void revertAll() throws SQLException {
+        boolean planned = conflicts.isEmpty();
+        boolean foreignKeyChecks = true;
+        conflicts.clear();
+        counts.clear();
+        for (int i = changes.size() - 1; i >= 0 && allowed(); i--) {
+            ExactChange change = changes.get(i);
+            RevertedTable table = table(change.table());
+            if (change.foreignKeyChecks() != foreignKeyChecks) {
+                foreignKeyChecks = change.foreignKeyChecks();
+                run("SET foreign_key_checks=" + (foreignKeyChecks ? 1 : 0));
+            }
+            int position = i;
+            boolean unchanged = planned && conflicts.isEmpty(); // after a conflict, the plan no longer holds
+            List<Conflict> found =
+                    table.revert(change, () -> logged.get(position), onConflict == OnConflict.OVERWRITE, unchanged);
+            irreversibleRows += count(change, found) && !table.current().transactional() ? 1 : 0;
+        }
+    }
+
+    /** Notes the outcome of one change, and tells whether its row is written. */
+    private boolean count(ExactChange change, List<Conflict> found) throws SQLException {
+        if (change.change().kind() == Kind.DELETE && change.foreignKeyChecks()) {
+            table(change.table()).current().cascades().forEach(key -> cascaded.add(key.database() + "." + key.table()));
+        }
+        found.stream().limit(Math.max(0, MOST_CONFLICTS - conflicts.size())).forEach(conflicts::add);
+        boolean written = found.isEmpty() || onConflict == OnConflict.OVERWRITE;
+        if (written) {
+            String name = change.table().name();
+            counts.merge(name, TableCounts.one(name, opposite(change.change().kind())), TableCounts::plus);
+        }
+        return written;
+    }
+
+    private String partial() {
+        return "; " + irreversibleRows + " rows of tables without transactions were reverted before, and stay so";
+    }
+
     /** Reads the definitions of the tables. Returns the rows as they are logged if there are triggers, else none. */
-    private List<LoggedRow> prepare(List<RowChange> changes) throws SQLException {
+    private List<LoggedRow> prepare() throws SQLException {
         catalog.setAutoCommit(false); // so that the leader answers
         boolean triggers = false;
-        for (RowChange change : changes) {
+        for (ExactChange change : changes) {
             triggers |= table(change.table()).current().hasTriggers();
         }
         if (!triggers) {
@@ -233,11 +275,11 @@ final class Reversal {
             throw refused("it is too large for tables with triggers (expected: at most " + MOST_ROWS_WITH_TRIGGERS
                     + " rows and " + (MOST_BYTES_WITH_TRIGGERS >> 20) + " MB)");
         }
-        List<LoggedRow> logged = LoggedRow.allOf(transaction);
-        for (String sql : logged.get(0).setup(format)) {
+        List<LoggedRow> rows = LoggedRow.allOf(transaction);
+        for (String sql : rows.get(0).setup(format)) {
             run(sql);
         }
-        return logged;
+        return rows;
     }
 
     /** Whether {@code table}, with its database, is one of those that decide who may do what, and record who did. */
@@ -263,8 +305,11 @@ final class Reversal {
     }
 
     private ProblemException refused(String reason) {
-        return new ProblemException(
-                new Problem(409, "not-revertible", "Transaction " + transaction.seq() + " cannot be reverted", reason));
+        return new ProblemException(new Problem(
+                409,
+                "not-revertible",
+                "Transaction " + transaction.seq() + " cannot be reverted",
+                reason + (irreversibleRows == 0 ? "" : partial())));
     }
 
     private void run(String sql) throws SQLException {

@@ -9,26 +9,33 @@ import io.shareddb.protocol.binlog.row.RowsEvent.Change;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
+import io.shareddb.replication.history.ExactChange;
 import io.shareddb.replication.history.LoggedRow;
 import io.shareddb.replication.history.RowKeys;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.Connection;
+import java.sql.DataTruncation;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLIntegrityConstraintViolationException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +47,9 @@ import org.jspecify.annotations.Nullable;
 final class RevertedTable {
     private static final int SHOWN_LENGTH = 1000;
 
+    /** Engines log the hidden columns of long unique keys and of indexes on expressions. */
+    private static final Pattern HIDDEN = Pattern.compile("DB_ROW_HASH_\\d+|!hidden!.*");
+
     private final Connection connection;
     private final TableMapEvent table;
     private final String sqlName;
@@ -47,6 +57,7 @@ final class RevertedTable {
 
     private final CurrentTable current;
     private final Function<String, ProblemException> refused;
+    private final Map<List<@Nullable Object>, Integer> planned = new HashMap<>(); // rows that the plan adds or removes
 
     private RevertedTable(
             Connection connection,
@@ -60,9 +71,14 @@ final class RevertedTable {
         this.sqlName = name(table.database()) + "." + name(table.table());
         this.written = IntStream.range(0, table.columns().size())
                 .filter(column -> !current.generated()
-                        .contains(table.columns().get(column).name()))
+                                .contains(table.columns().get(column).name())
+                        && !isHidden(table.columns().get(column).name(), current))
                 .boxed()
                 .toList();
+    }
+
+    private static boolean isHidden(String column, CurrentTable current) {
+        return HIDDEN.matcher(column).matches() && !current.columns().contains(column);
     }
 
     private static String name(String name) {
@@ -83,7 +99,10 @@ final class RevertedTable {
         if (table.columns().stream().anyMatch(column -> column.name().isEmpty())) {
             throw refused.apply("the engine's binlog does not name columns (binlog_row_metadata)");
         }
-        List<String> then = table.columns().stream().map(RowColumn::name).toList();
+        List<String> then = table.columns().stream()
+                .map(RowColumn::name)
+                .filter(column -> !isHidden(column, current))
+                .toList();
         boolean same = current.hasTriggers()
                 ? then.equals(current.columns())
                 : Set.copyOf(then).equals(Set.copyOf(current.columns()));
@@ -98,17 +117,74 @@ final class RevertedTable {
     }
 
     /**
-     * Reverts one change.
+     * Finds the conflicts of one change without writing, and locks its row. The caller passes the changes in the order
+     * in which they would be reverted.
+     *
+     * @param changedTables the tables of the transaction, whose rows may be gone when this change is reverted
+     */
+    List<Conflict> plan(Change change, Set<String> changedTables) throws SQLException {
+        List<@Nullable Object> before = change.before();
+        List<@Nullable Object> after = change.after();
+        List<Conflict> conflicts = new ArrayList<>();
+        if (after != null) {
+            int added = planned.getOrDefault(identity(after), 0);
+            if (added <= 0) {
+                Optional<List<Conflict>> present = compare(after, table.key().isEmpty() ? -added : 0);
+                conflicts.addAll(present.orElseGet(() -> List.of(conflict(after, "the row is gone"))));
+                if (before == null && present.isPresent()) {
+                    conflicts.addAll(dependents(after, changedTables));
+                }
+            }
+        } else if (before != null
+                && !table.key().isEmpty()
+                && !planned.containsKey(identity(before))
+                && hasExactKey(before)) {
+            conflicts.add(conflict(before, "the row is there again"));
+        }
+        if (conflicts.isEmpty()) {
+            Stream.ofNullable(after).forEach(row -> planned.merge(identity(row), -1, Integer::sum));
+            Stream.ofNullable(before)
+                    .forEach(row -> planned.put(
+                            identity(row), table.key().isEmpty() ? planned.getOrDefault(identity(row), 0) + 1 : 1));
+        }
+        return conflicts;
+    }
+
+    private List<@Nullable Object> identity(List<@Nullable Object> row) {
+        List<@Nullable Object> values = new ArrayList<>();
+        (table.key().isEmpty() ? written : table.key()).forEach(column -> values.add(row.get(column)));
+        return values;
+    }
+
+    /** A key that differs only in letter case may belong to a row that the plan deletes. */
+    private boolean hasExactKey(List<@Nullable Object> row) throws SQLException {
+        List<String> key = table.key().stream()
+                .map(column -> table.columns().get(column).name())
+                .toList();
+        return compare(row, 0)
+                .filter(differences -> differences.stream().noneMatch(one -> key.contains(one.column())))
+                .isPresent();
+    }
+
+    /** Reverts one change.
      *
      * @param logged the same change; asked for if the table has triggers
      * @param force also if the row has changed since
+     * @param unchanged whether neither {@link #plan} nor an earlier step found a conflict
      * @return how the row differs from what it was after the change; empty if it does not
      */
-    List<Conflict> revert(Change change, Supplier<LoggedRow> logged, boolean force) throws SQLException {
+    List<Conflict> revert(ExactChange exact, Supplier<LoggedRow> logged, boolean force, boolean unchanged)
+            throws SQLException {
+        Change change = exact.change();
         List<@Nullable Object> before = change.before();
         List<@Nullable Object> after = change.after();
         List<@Nullable Object> sought = Objects.requireNonNull(after == null ? before : after);
-        Optional<List<Conflict>> present = after == null && table.key().isEmpty() ? Optional.empty() : compare(sought);
+        Optional<List<Conflict>> present;
+        if (unchanged && current.transactional() && !current.hasTriggers()) {
+            present = after == null ? Optional.empty() : Optional.of(List.of());
+        } else {
+            present = after == null && table.key().isEmpty() ? Optional.empty() : compare(sought, 0);
+        }
         List<Conflict> conflicts = new ArrayList<>();
         if (after != null) {
             conflicts.addAll(present.orElseGet(() -> List.of(conflict(after, "the row is gone"))));
@@ -116,7 +192,7 @@ final class RevertedTable {
             conflicts.add(conflict(sought, "the row is there again"));
         }
         if (before == null && present.isPresent()) {
-            conflicts.addAll(dependents(sought));
+            conflicts.addAll(dependents(sought, Set.of()));
         }
         // Without a key, a row that is gone cannot be told from one that has changed.
         boolean beyondReach = present.isEmpty()
@@ -126,16 +202,25 @@ final class RevertedTable {
             return conflicts;
         }
         if (current.hasTriggers()) {
-            replay(logged.get(), present.isPresent(), before);
+            replay(logged.get(), present.isPresent(), exact.foreignKeyChecks());
+            verify(before);
             return conflicts;
         }
         try {
             write(present.isPresent() ? sought : null, before);
+            verify(before);
         } catch (SQLIntegrityConstraintViolationException e) {
             if (force) {
                 throw refused.apply(table.name() + " " + key(sought) + ": " + e.getMessage());
             }
             conflicts.add(conflict(sought, e.getMessage()));
+        } catch (SQLException e) {
+            if (!(e instanceof DataTruncation
+                    || e instanceof SQLWarning
+                    || String.valueOf(e.getSQLState()).matches("22...|01000"))) {
+                throw e;
+            }
+            throw refused.apply(table.name() + " " + key(sought) + " cannot take its former values: " + e.getMessage());
         }
         return conflicts;
     }
@@ -150,7 +235,9 @@ final class RevertedTable {
         String sql = "DELETE FROM " + sqlName;
         if (to != null) {
             sql = (from == null ? "INSERT INTO " : "UPDATE ") + sqlName + " SET "
-                    + written.stream().map(column -> columnName(column) + "=?").collect(Collectors.joining(", "));
+                    + written.stream()
+                            .map(column -> columnName(column) + "=" + place(to.get(column)))
+                            .collect(Collectors.joining(", "));
             written.forEach(column -> values.add(to.get(column)));
         }
         if (from != null) {
@@ -160,20 +247,27 @@ final class RevertedTable {
     }
 
     /** An error ends the whole reversal, since the engine may have rolled back. */
-    private void replay(LoggedRow row, boolean present, @Nullable List<@Nullable Object> expected) throws SQLException {
+    private void replay(LoggedRow row, boolean present, boolean foreignKeyChecks) throws SQLException {
         RowImage from = row.after() == null ? row.before() : row.after();
         try (Statement statement = connection.createStatement()) {
-            statement.execute(row.statement(present ? from : null, row.before()));
+            statement.execute(row.statement(present ? from : null, row.before(), foreignKeyChecks));
         }
-        if (expected != null && compare(expected).filter(List::isEmpty).isEmpty()) {
+    }
+
+    /** Reads the row back, because engines round fractions of seconds without a warning. */
+    private void verify(@Nullable List<@Nullable Object> expected) throws SQLException {
+        if (expected != null && compare(expected, 0).filter(List::isEmpty).isEmpty()) {
             throw refused.apply(table.name() + " " + key(expected) + " cannot take its former values");
         }
     }
 
     /** Rows that the engine would silently delete or change along with {@code row}. */
-    private List<Conflict> dependents(List<@Nullable Object> row) throws SQLException {
+    private List<Conflict> dependents(List<@Nullable Object> row, Set<String> skippedTables) throws SQLException {
         List<Conflict> conflicts = new ArrayList<>();
         for (CurrentTable.Cascade cascade : current.cascades()) {
+            if (skippedTables.contains(cascade.database() + "." + cascade.table())) {
+                continue;
+            }
             List<@Nullable Object> values = new ArrayList<>();
             String sql = "SELECT 1 FROM " + name(cascade.database()) + "." + name(cascade.table()) + " WHERE ("
                     + names(cascade.columns()) + ") = (SELECT " + names(cascade.referenced()) + " FROM " + sqlName
@@ -203,7 +297,8 @@ final class RevertedTable {
     private String where(List<@Nullable Object> row, List<@Nullable Object> values) {
         List<String> conditions = new ArrayList<>();
         for (int column : table.key().isEmpty() ? written : table.key()) {
-            conditions.add(table.key().isEmpty() ? identical(column, row) : columnName(column) + " = ?");
+            conditions.add(
+                    table.key().isEmpty() ? identical(column, row) : columnName(column) + "=" + place(row.get(column)));
             values.add(row.get(column));
         }
         return " WHERE " + String.join(" AND ", conditions) + " LIMIT 1";
@@ -214,16 +309,23 @@ final class RevertedTable {
         String name = columnName(column);
         return switch (table.columns().get(column).type()) {
             case ColumnType.JSON -> "CAST(CAST(" + name + " AS CHAR) AS JSON) <=> CAST(? AS JSON)";
-            case ColumnType.STRING, ColumnType.VARCHAR, ColumnType.BLOB ->
-                row.get(column) instanceof String
-                        ? "CAST(CONVERT(" + name + " USING utf8mb4) AS BINARY) <=> CAST(? AS BINARY)"
+            default ->
+                row.get(column) instanceof ExactChange.Text text
+                        ? "CAST(CONVERT(" + name + " USING "
+                                + current.charsets().get(text.collation()) + ") AS BINARY) <=> ?"
                         : name + " <=> ?";
-            default -> name + " <=> ?";
         };
     }
 
-    /** Locks the row, and says how it differs; empty if it is not there. */
-    private Optional<List<Conflict>> compare(List<@Nullable Object> row) throws SQLException {
+    /** Returns the placeholder of a value. The bytes of a text keep the character set that their column had. */
+    private String place(@Nullable Object value) {
+        return value instanceof ExactChange.Text text ? "_" + current.charsets().get(text.collation()) + " ?" : "?";
+    }
+
+    /**
+     * Locks the row, and says how it differs; empty if it is not there. {@code skip} counts equal rows without a key.
+     */
+    private Optional<List<Conflict>> compare(List<@Nullable Object> row, int skip) throws SQLException {
         String same = written.stream()
                 .map(column -> identical(column, row) + ", LEFT(" + columnName(column) + ", " + SHOWN_LENGTH + ")")
                 .collect(Collectors.joining(", "));
@@ -231,7 +333,7 @@ final class RevertedTable {
         written.forEach(column -> values.add(row.get(column)));
         List<Conflict> conflicts = new ArrayList<>();
         try (PreparedStatement statement = connection.prepareStatement(
-                "SELECT " + same + " FROM " + sqlName + where(row, values) + " FOR UPDATE")) {
+                "SELECT " + same + " FROM " + sqlName + where(row, values) + " OFFSET " + skip + " FOR UPDATE")) {
             bind(statement, values);
             try (ResultSet found = statement.executeQuery()) {
                 if (!found.next()) {
@@ -266,6 +368,10 @@ final class RevertedTable {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             bind(statement, values);
             statement.executeUpdate();
+            SQLWarning warning = statement.getWarnings();
+            if (warning != null) {
+                throw warning;
+            }
         }
     }
 
@@ -282,6 +388,8 @@ final class RevertedTable {
                 statement.setBigDecimal(i + 1, number);
             } else if (value instanceof Number number) {
                 statement.setDouble(i + 1, number.doubleValue()); // engines compare a FLOAT as the DOUBLE that it is
+            } else if (value instanceof ExactChange.Text text) {
+                statement.setBytes(i + 1, text.bytes().toByteArray());
             } else if (value instanceof Bytes bytes) {
                 statement.setBytes(i + 1, bytes.toByteArray());
             } else {

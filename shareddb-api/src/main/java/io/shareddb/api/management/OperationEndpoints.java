@@ -66,14 +66,22 @@ public final class OperationEndpoints implements EndpointGroup {
      */
     public Response start(Request request, String kind, String title, @Nullable String node, Task task) {
         return started(own.start(
-                new OperationRegistry.Order(kind, title, node, request.caller().name(), request.idempotencyKey()),
+                new OperationRegistry.Order(
+                        kind,
+                        title,
+                        node,
+                        request.caller().name(),
+                        request.idempotencyKey(),
+                        request.idempotencyKey()
+                                .map(key -> request.fingerprint())
+                                .orElse(null)),
                 task));
     }
 
     /**
      * 202 with the operation that any node has started for the request's {@code Idempotency-Key}; empty if none has.
      *
-     * @throws ProblemException if that operation is of another {@code kind} or about another {@code node}
+     * @throws ProblemException if that operation was started by another request
      */
     public Optional<Response> repeated(Request request, String kind, @Nullable String node) {
         Optional<Operation> before = request.idempotencyKey().flatMap(key -> monitor.operations().stream()
@@ -82,7 +90,8 @@ public final class OperationEndpoints implements EndpointGroup {
                 .findFirst());
         if (before.isPresent()
                 && !(before.get().kind().equals(kind)
-                        && Objects.equals(before.get().node(), node))) {
+                        && Objects.equals(before.get().node(), node)
+                        && request.fingerprint().equals(before.get().requestHash()))) {
             throw new ProblemException(Problem.keyReused());
         }
         return before.map(OperationEndpoints::started);

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param node the node that it is about; null for the whole cluster
  * @param by who asked for it
  * @param key the {@code Idempotency-Key} with which it was asked for; null for none
+ * @param requestHash identifies the request that had the key; null without a key
  * @param startedAt ISO 8601, UTC
  * @param endedAt the same; null while it runs
  * @param state {@code running}, {@code done}, {@code failed} or {@code cancelled}
@@ -32,6 +33,7 @@ public record Operation(
         @Nullable String node,
         String by,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String key,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String requestHash,
         String startedAt,
         @Nullable String endedAt,
         String state,
@@ -55,6 +57,7 @@ public record Operation(
                 node,
                 by,
                 key,
+                requestHash,
                 startedAt,
                 endedAt,
                 state,

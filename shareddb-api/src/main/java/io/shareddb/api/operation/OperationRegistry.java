@@ -59,8 +59,15 @@ public final class OperationRegistry implements AutoCloseable {
      * @param node that it is about; null for the whole cluster
      * @param by who asks
      * @param key of the request; the same key from the same caller gets the operation that it has started already
+     * @param requestHash identifies the request that had the key; null without a key
      */
-    public record Order(String kind, String title, @Nullable String node, String by, Optional<String> key) {}
+    public record Order(
+            String kind,
+            String title,
+            @Nullable String node,
+            String by,
+            Optional<String> key,
+            @Nullable String requestHash) {}
 
     /** {@code listener} gets each change of each operation; it must not block. */
     public void addListener(Consumer<Operation> listener) {
@@ -160,6 +167,7 @@ public final class OperationRegistry implements AutoCloseable {
                     order.node(),
                     order.by(),
                     order.key().orElse(null),
+                    order.requestHash(),
                     started.toString(),
                     null,
                     Operation.RUNNING,
@@ -185,12 +193,12 @@ public final class OperationRegistry implements AutoCloseable {
                 end(Operation.CANCELLED, null, null);
             } catch (ProblemException e) {
                 end(Operation.FAILED, null, e.problem());
-            } catch (Exception e) {
+            } catch (Exception | Error e) { // the future would swallow an Error
                 end(Operation.FAILED, null, problem(e));
             }
         }
 
-        private Problem problem(Exception e) {
+        private Problem problem(Throwable e) {
             Throwable cause = e;
             while ((cause instanceof ExecutionException || cause instanceof CompletionException)
                     && cause.getCause() != null) {
@@ -217,6 +225,7 @@ public final class OperationRegistry implements AutoCloseable {
                             before.node(),
                             before.by(),
                             before.key(),
+                            before.requestHash(),
                             before.startedAt(),
                             clock.instant().toString(),
                             state,
@@ -238,6 +247,7 @@ public final class OperationRegistry implements AutoCloseable {
                             before.node(),
                             before.by(),
                             before.key(),
+                            before.requestHash(),
                             before.startedAt(),
                             null,
                             before.state(),

@@ -114,7 +114,7 @@ public final class OriginalEndpoints implements EndpointGroup {
         String status =
                 switch (own.state()) {
                     case LEADING, FOLLOWING, DRAINING -> own.leader() == null ? "INIT" : "OK";
-                    case RESEEDING -> "SYNC";
+                    case STALLED, RESEEDING -> "SYNC";
                     case STARTING, STOPPED, FAILED -> "INIT";
                 };
         return new Status(status, own.appliedSeq(), address(own.leader()), -1, nodes());

@@ -19,6 +19,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.DoubleConsumer;
 import org.slf4j.Logger;
@@ -106,15 +107,24 @@ public final class DumpWriter implements CopyTarget {
             return;
         }
         statement("USE " + Quoting.name(table.database()));
-        tables.add(StatementBatch.copy(by, copy, Quoting.name(table.name()), workspace, statement -> {
+        TableChecksum written = StatementBatch.copy(by, copy, Quoting.name(table.name()), workspace, statement -> {
             StatementBatch.Target.script(out).accept(statement);
             writtenBytes += statement.size();
             percent.accept(Math.min(99, 100.0 * writtenBytes / Math.max(1, estimatedBytes)));
-        }));
+        });
+        tables.add(written.with(RowScan.engineDigest(by, copy)));
     }
 
     @Override
     public synchronized void end() throws IOException {
+        for (TableChecksum table :
+                tables) { // not earlier, because the source restarts if a table has changed meanwhile
+            long counted = Objects.requireNonNull(table.engine()).rows();
+            if (counted != table.rows()) {
+                throw new EngineException("the dump has " + table.rows() + " rows of " + table.database() + "."
+                        + table.name() + " (expected: " + counted + ", as the engine counts)");
+            }
+        }
         for (SchemaObject object : afterRows) {
             define(object);
         }

@@ -6,6 +6,8 @@ import io.shareddb.replication.engine.sql.TableName;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
@@ -14,10 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the rows of a table one by one, and sums them up. One thread. */
 public final class RowScan implements AutoCloseable {
     private static final int REPORT_BYTES = 1 << 20;
-    private static final String UNLIMITED =
-            "SET net_write_timeout=86400, wait_timeout=86400, sort_buffer_size=67108864,"
-                    + " sql_select_limit=18446744073709551615, sql_big_selects=1, sql_safe_updates=0"
-                    + " /*M!100100 , max_statement_time=0 */ /*!80000 , max_execution_time=0 */";
+    private static final String LARGE_RESULTS = "SET net_write_timeout=86400, sort_buffer_size=67108864";
 
     private final TableName table;
     private final Workspace workspace;
@@ -44,7 +43,7 @@ public final class RowScan implements AutoCloseable {
     public static BulkConnection prepare(BulkConnection connection) throws IOException {
         try {
             connection.execute(Row.SETTINGS);
-            connection.execute(UNLIMITED);
+            connection.execute(LARGE_RESULTS);
             return connection;
         } catch (IOException | RuntimeException e) {
             connection.close();
@@ -64,10 +63,28 @@ public final class RowScan implements AutoCloseable {
         }
     }
 
+    /**
+     * Has the engine itself count and hash the rows that {@code connection} sees. No row passes through this process.
+     */
+    public static TableChecksum.EngineDigest engineDigest(BulkConnection connection, TableCopy copy)
+            throws IOException {
+        if (!copy.hasValues()) {
+            return new TableChecksum.EngineDigest(0, "0");
+        }
+        String values = copy.columns().expressions().stream()
+                .map(value -> "IFNULL(CRC32(" + value + "), -1)")
+                .collect(Collectors.joining(", "));
+        List<@Nullable String> row = connection
+                .rows("SELECT COUNT(*), IFNULL(SUM(CRC32(CONCAT_WS(',', " + values + "))), 0) FROM "
+                        + copy.table().quoted() + copy.rest() + " LIMIT 1")
+                .get(0);
+        return new TableChecksum.EngineDigest(Long.parseLong(String.valueOf(row.get(0))), String.valueOf(row.get(1)));
+    }
+
     /** Of the rows so far. */
     public TableChecksum checksum() {
         return new TableChecksum(
-                table.database(), table.name(), rows, HexFormat.of().toHexDigits(sum));
+                table.database(), table.name(), rows, HexFormat.of().toHexDigits(sum), null);
     }
 
     /** Moves to the next row, or returns false at the end. */

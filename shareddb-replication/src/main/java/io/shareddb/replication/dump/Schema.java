@@ -32,6 +32,9 @@ public final class Schema {
     /** For statements that depend on no settings of their own. */
     public static final String SETTINGS = "SET NAMES utf8mb4, time_zone='+00:00', sql_mode='NO_ENGINE_SUBSTITUTION'";
 
+    /** Marks a view in a scratch engine that only stands in for a table of the cluster. A schema leaves it out. */
+    public static final String STAND_IN = "shareddb_stand_in";
+
     /** A view refers to a column, table, database or function that is gone. */
     private static final Set<Integer> INVALID_VIEW = Set.of(1049, 1054, 1146, 1305, 1356);
 
@@ -165,7 +168,9 @@ public final class Schema {
                 case "VIEW" -> {
                     SchemaObject view = view(session, table);
                     reserve(view.sql().length());
-                    views.add(view);
+                    if (!view.sql().contains(STAND_IN)) {
+                        views.add(view);
+                    }
                 }
                 case "SEQUENCE" -> addSequence(session, show(session, Kind.SEQUENCE, table));
                 default -> {
@@ -240,7 +245,8 @@ public final class Schema {
 
     private static SchemaObject show(AdminSession session, Kind kind, String database, String name, String table) {
         String id = new SchemaObject(kind, database, name, table, "", "").id();
-        Map<String, @Nullable String> shown = session.row("SHOW CREATE " + id).orElseThrow();
+        Map<String, @Nullable String> shown =
+                kind == Kind.TABLE ? Map.of() : ShownDefinition.row(session, id).orElseThrow();
         String sql =
                 switch (kind) {
                     case TABLE ->

@@ -1,6 +1,7 @@
 package io.shareddb.replication.dump;
 
 import io.shareddb.replication.engine.sql.Quoting;
+import java.math.BigInteger;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,7 +18,7 @@ public record SchemaObject(Kind kind, String database, String name, String table
     /** Stands in for the query of a view that refers to something that is gone, and so cannot be created. */
     static final String INVALID_VIEW = "shareddb_invalid_view";
 
-    private static final Pattern COUNTER = Pattern.compile("(?m)^(\\) ENGINE=\\w+) AUTO_INCREMENT=\\d+");
+    private static final Pattern COUNTER = Pattern.compile("(?m)^(\\) ENGINE=\\w+) AUTO_INCREMENT=(\\d+)");
     private static final Pattern IMPLIED_CHARSET = Pattern.compile(" CHARACTER SET \\w+(?= COLLATE )");
     private static final Pattern EVENT_STATE = Pattern.compile("(?<= PRESERVE )(ENABLE|DISABLE( ON \\w+)?)");
 
@@ -58,6 +59,12 @@ public record SchemaObject(Kind kind, String database, String name, String table
     /** The statement that drops it. */
     public String drop() {
         return "DROP " + kind.keyword() + " IF EXISTS " + quoted();
+    }
+
+    /** Returns the next {@code AUTO_INCREMENT} value of a table, or 1 if its definition names none. */
+    public BigInteger nextId() {
+        Matcher counter = COUNTER.matcher(sql);
+        return counter.find() ? new BigInteger(counter.group(2)) : BigInteger.ONE;
     }
 
     public boolean isInvalidView() {

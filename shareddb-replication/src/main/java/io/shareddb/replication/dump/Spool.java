@@ -20,7 +20,8 @@ public final class Spool extends OutputStream {
     private @Nullable RandomAccessFile file; // has what precedes the tail
     private long fileBytes;
 
-    Spool(Path directory) {
+    /** Creates an empty spool that overflows into a temporary file in {@code directory}. The caller closes it. */
+    public Spool(Path directory) {
         this.directory = directory;
     }
 

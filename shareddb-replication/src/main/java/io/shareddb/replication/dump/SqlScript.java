@@ -1,12 +1,14 @@
 package io.shareddb.replication.dump;
 
+import io.shareddb.replication.engine.parser.ClientCharset;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.regex.Pattern;
 
 /**
- * Splits a script into statements as the {@code mysql} program does. It knows quotes, comments and {@code DELIMITER},
+ * Splits a script into statements as the {@code mysql} program does. It knows quotes, comments, {@code DELIMITER} and
+ * {@code USE},
  * and no other command of that program. Bytes pass unchanged. One thread.
  */
 public final class SqlScript {
@@ -24,6 +26,7 @@ public final class SqlScript {
     private int end;
     private String delimiter = ";";
     private boolean backslashEscapes = true;
+    private ClientCharset charset = ClientCharset.PLAIN;
     private boolean awaitsLastLine;
     private long line = 1;
     private long statementLine = 1;
@@ -43,8 +46,12 @@ public final class SqlScript {
         backslashEscapes = on;
     }
 
-    /**
-     * Replaces the content of {@code statement} by the next one, without its delimiter.
+    /** Follows the session's {@code character_set_client}. */
+    public void charset(ClientCharset client) {
+        charset = client;
+    }
+
+    /** Replaces the content of {@code statement} by the next one, without its delimiter.
      *
      * @return false at the end
      * @throws DumpException if the script is truncated
@@ -58,11 +65,12 @@ public final class SqlScript {
             }
             return false;
         }
-        while (!skip(delimiter)) {
+        boolean use = isAt("USE ") || isAt("USE\t"); // a command of the program, which the line ends too
+        while (!skip(delimiter) && !(use && (peek(0) == '\n' || peek(0) < 0 || atLineComment()))) {
             int octet = peek(0);
             if (octet == '\'' || octet == '"' || octet == '`') {
                 copyQuoted(statement);
-            } else if (!copyComment(statement)) {
+            } else if (!copyComment(statement) && !copyPair(statement)) {
                 statement.write(take());
             }
             checkSize(statement);
@@ -137,24 +145,40 @@ public final class SqlScript {
     private void copyQuoted(Spool out) throws IOException {
         int quote = take();
         out.write(quote);
-        int octet;
-        do {
+        while (true) {
             int plainEnd = at;
-            while (plainEnd < end
-                    && buffer[plainEnd] != quote
-                    && buffer[plainEnd] != '\\'
-                    && buffer[plainEnd] != '\n') {
+            while (plainEnd < end && isPlain(buffer[plainEnd], quote)) {
                 plainEnd++;
             }
             out.write(buffer, at, plainEnd - at);
             at = plainEnd;
-            octet = take();
+            checkSize(out);
+            if (copyPair(out)) {
+                continue;
+            }
+            int octet = take();
             out.write(octet);
+            if (octet == quote) {
+                return;
+            }
             if (octet == '\\' && backslashEscapes && quote != '`') {
                 out.write(take());
             }
-            checkSize(out);
-        } while (octet != quote);
+        }
+    }
+
+    private boolean isPlain(byte octet, int quote) {
+        return octet != quote && octet != '\\' && octet != '\n' && (octet >= 0 || charset == ClientCharset.PLAIN);
+    }
+
+    /** Copies a character of two bytes, whose second one may look like a backslash or a quote. */
+    private boolean copyPair(Spool out) throws IOException {
+        boolean pair = charset != ClientCharset.PLAIN && charset.isPair(peek(0), peek(1));
+        if (pair) {
+            out.write(take());
+            out.write(take());
+        }
+        return pair;
     }
 
     private void checkSize(Spool statement) throws DumpException {

@@ -19,7 +19,7 @@ public interface DataSourceFactory {
 
     /** Connections to one engine as one account. The owner closes it, which closes idle connections. */
     interface Connections extends AutoCloseable {
-        /** UTF-8, no default database, autocommit on; usable until {@link #close}. */
+        /** UTF-8, no default database, set up with {@link InternalSessions#SETUP}; usable until {@link #close}. */
         DataSource dataSource();
 
         @Override

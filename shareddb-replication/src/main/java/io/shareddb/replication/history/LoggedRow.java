@@ -84,11 +84,11 @@ public record LoggedRow(
      * @param from finds the row; null to insert one
      * @param to what it becomes; null to delete it
      */
-    public String statement(@Nullable RowImage from, @Nullable RowImage to) {
+    public String statement(@Nullable RowImage from, @Nullable RowImage to, boolean foreignKeyChecks) {
         ByteBuf map = tableMap.toByteBuf();
         ByteBuf body = Unpooled.buffer()
                 .writeBytes(map, EventHeader.BYTES, TABLE_ID_BYTES)
-                .writeShortLE(END_OF_STATEMENT);
+                .writeShortLE(END_OF_STATEMENT | (foreignKeyChecks ? 0 : RowsEvent.NO_FOREIGN_KEY_CHECKS));
         if (version2) {
             body.writeShortLE(Short.BYTES); // no more data than this length
         }

@@ -1,5 +1,6 @@
 package io.shareddb.replication.history;
 
+import io.netty.util.NetUtil;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.wire.Bytes;
 import java.math.BigDecimal;
@@ -7,6 +8,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Primary keys as text: their values joined by commas, bytes in Base64. Stateless. */
@@ -31,11 +34,18 @@ public final class RowKeys {
         return value instanceof BigDecimal number ? number.toPlainString() : String.valueOf(value);
     }
 
-    /** The texts that a user's {@code key} may stand for: binlogs hold a UUID as bytes. */
+    /** Returns the texts that a user's {@code key} may stand for. Binlogs hold UUIDs and IP addresses as bytes. */
     static List<String> spellings(String key) {
-        String binary = UUID_TEXT
+        String uuids = UUID_TEXT
                 .matcher(key)
                 .replaceAll(found -> text(Bytes.hex(found.group().replace("-", ""))));
-        return binary.equals(key) ? List.of(key) : List.of(key, binary);
+        String addresses =
+                Stream.of(uuids.split(",", -1)).map(RowKeys::addressAsBytes).collect(Collectors.joining(","));
+        return Stream.of(key, uuids, addresses).distinct().toList();
+    }
+
+    private static String addressAsBytes(String value) {
+        byte[] address = NetUtil.createByteArrayFromIpAddressString(value);
+        return address == null ? value : text(Bytes.of(address));
     }
 }

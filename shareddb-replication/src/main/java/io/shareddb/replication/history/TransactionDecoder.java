@@ -93,6 +93,9 @@ public final class TransactionDecoder {
             return logged;
         }
 
+        /** The following rows were written with or without {@code foreign_key_checks}. */
+        default void foreignKeyChecks(boolean on) {}
+
         /** A statement that was logged as text. */
         default void statement(LoggedStatement statement) {}
 
@@ -123,6 +126,7 @@ public final class TransactionDecoder {
                 if (table == null) {
                     throw new MalformedPacketException("rows of a table that was not named");
                 }
+                listener.foreignKeyChecks(RowsEvent.checksForeignKeys(event, Checksum.CRC32));
                 RowsEvent.read(event, Checksum.CRC32, table, change -> listener.row(table, change));
             }
             if (listener.enough() || events.read() > maxBytes) {

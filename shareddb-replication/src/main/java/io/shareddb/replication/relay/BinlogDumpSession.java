@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -134,9 +135,11 @@ final class BinlogDumpSession implements Runnable {
     }
 
     private void awaitMore(long seq) throws InterruptedException {
+        CompletableFuture<Void> more = archive.whenSeq(seq + 1).toCompletableFuture();
         try {
-            archive.whenSeq(seq + 1).toCompletableFuture().get(CHECK.toMillis(), TimeUnit.MILLISECONDS);
+            more.get(CHECK.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
+            more.cancel(false);
             log.debug("the engine waits for the history to reach its position '{}'", from.text());
         } catch (ExecutionException e) {
             throw new IllegalStateException("cannot wait for the history", e.getCause());

@@ -37,7 +37,11 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
 
     /** A full disk, a shutdown, a lost leader, a lock, a killed statement: the step is tried again later. */
     private static final Set<Integer> TRANSIENT =
-            Set.of(0, 1021, 1030, 1047, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927, 2013);
+            Set.of(0, 3, 1021, 1030, 1037, 1041, 1047, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927, 2013);
+
+    /** A step that ran before fails so: its object exists already, or the table that it renames is gone. */
+    private static final Set<Integer> ALREADY_DONE =
+            Set.of(1005, 1007, 1022, 1049, 1050, 1061, 1146, 1304, 1359, 1537, 1826);
 
     static boolean hasSteps(EngineAccess engine) {
         return count(engine) > 0;
@@ -94,16 +98,22 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
         boolean repeated = resumed;
         session.execute("SET lock_wait_timeout=" + PATIENCE_SECONDS);
         for (List<@Nullable String> row : session.rows("SELECT * FROM " + TABLE + " ORDER BY number FOR UPDATE")) {
+            String sql = String.valueOf(row.get(3));
+            if (!failures.isEmpty() && sql.startsWith(Staging.DROP)) {
+                failures.add("the staged tables stay in " + Staging.PREFIX + sql.substring(Staging.DROP.length()));
+                continue;
+            }
             try {
-                insist(new RestoreStep(
-                        String.valueOf(row.get(1)), String.valueOf(row.get(2)), String.valueOf(row.get(3))));
+                insist(new RestoreStep(String.valueOf(row.get(1)), String.valueOf(row.get(2)), sql));
             } catch (EngineException e) {
                 if (isTransient(e)) {
                     throw e;
                 }
                 log.warn("a step of a restore is passed over: repeated={} error={}", repeated, e.errorCode());
-                if (!repeated) {
+                if (!repeated || !ALREADY_DONE.contains(e.errorCode())) {
                     failures.add(String.valueOf(e.getMessage()));
+                    // A staged table may be the only copy now, so no leader may drop it.
+                    session.execute("DELETE FROM " + TABLE + " WHERE LOCATE('" + Staging.DROP + "', statement) = 1");
                 }
             }
             repeated = false;

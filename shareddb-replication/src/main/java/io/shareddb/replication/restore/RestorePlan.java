@@ -126,6 +126,7 @@ final class RestorePlan {
         return created().isEmpty()
                 && dropped().isEmpty()
                 && sequenceValues().isEmpty()
+                && counters().isEmpty()
                 && affectedTables().stream()
                         .allMatch(
                                 table -> PrimaryKey.of(table, live.rows(table)).isPresent()
@@ -230,6 +231,7 @@ final class RestorePlan {
         }
         created(Kind.TABLE).stream().flatMap(Staging::addForeignKeys).forEach(steps::add);
         steps.addAll(sequenceValues());
+        steps.addAll(counters());
         steps.addAll(staging.cleanUp());
         return steps;
     }
@@ -243,6 +245,17 @@ final class RestorePlan {
                                         .compareTo(live.value(sequence).progress())
                                 > 0)
                 .map(sequence -> RestoreStep.of(source.value(sequence).sql()))
+                .toList();
+    }
+
+    /** Raises the counters of tables that stay, because the source may have used ids of rows that it has deleted. */
+    private List<RestoreStep> counters() {
+        return inScope(source, Kind.TABLE).stream()
+                .filter(table -> !created.contains(table.id())
+                        && live.find(table)
+                                .filter(present -> present.nextId().compareTo(table.nextId()) < 0)
+                                .isPresent())
+                .map(table -> RestoreStep.of("ALTER TABLE " + table.quoted() + " AUTO_INCREMENT=" + table.nextId()))
                 .toList();
     }
 }

@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 final class Staging {
     static final String PREFIX = "shareddb_restore_";
 
+    /** The beginning of the step that drops a database of staged tables. */
+    static final String DROP = "DROP DATABASE IF EXISTS " + PREFIX;
+
     private static final Pattern FOREIGN_KEY = Pattern.compile(",\\n  (CONSTRAINT `.*` FOREIGN KEY .*[^,\\n])");
 
     private final BulkConnection session;

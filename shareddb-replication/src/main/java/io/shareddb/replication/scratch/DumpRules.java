@@ -27,9 +27,38 @@ final class DumpRules {
             pattern("(?:/\\*!50[01]\\d\\d )?(?:CREATE|ALTER|DROP|UPDATE|DELETE|TRUNCATE|RENAME|USE|LOCK|DO|SELECT)\\b"
                     + "|/\\*!40000 (?:ALTER|DROP)\\b");
 
-    private static final Pattern DYNAMIC = pattern("(?:EXECUTE|CALL|(?<![a-z_])END)(?!\\w)");
+    private static final Pattern DYNAMIC = pattern("(?:PREPARE|EXECUTE|CALL|(?<![a-z_])END)(?!\\w)");
+
+    /** The loader checks the text of each {@code PREPARE}, so these only concern statements that it has allowed. */
+    private static final Pattern OF_PREPARED = pattern("(?:EXECUTE|DEALLOCATE PREPARE) \\w+");
+
+    private static final Pattern PREPARE = pattern("PREPARE \\w+ FROM (@\\w+)");
+    private static final Pattern CHARSET = pattern("SET .*(?:NAMES|CHARACTER.SET|CHARSET)");
+    private static final Pattern VIEW = pattern(
+            "CREATE (?:OR REPLACE )?(?:ALGORITHM ?= ?\\w+ )?(?:DEFINER ?= ?\\S+ )?(?:SQL SECURITY \\w+ )?VIEW\\b");
+    private static final Pattern OPERATOR_AS_DEFINER =
+            Pattern.compile("DEFINER=([`\"])" + EngineAccess.OPERATOR + "\\1@\\1[^`\"]*\\1");
 
     private DumpRules() {}
+
+    /** Returns the user variable of {@code PREPARE name FROM @variable}, as Percona Server's dumps have it. */
+    static Optional<String> preparedVariable(String sql) {
+        Matcher prepare = PREPARE.matcher(plain(sql));
+        return prepare.matches() ? Optional.of(prepare.group(1)) : Optional.empty();
+    }
+
+    static boolean mayChangeCharset(String head) {
+        return !addsRows(head) && CHARSET.matcher(plain(head)).lookingAt();
+    }
+
+    static boolean createsView(String head) {
+        return VIEW.matcher(plain(head)).lookingAt();
+    }
+
+    /** Removes the operator as the definer, which is the definer of everything that an API token creates. */
+    static String withoutOperatorAsDefiner(String sql) {
+        return OPERATOR_AS_DEFINER.matcher(sql).replaceFirst("DEFINER=CURRENT_USER");
+    }
 
     private static Pattern pattern(String regex) {
         return Pattern.compile(regex, Pattern.CASE_INSENSITIVE);
@@ -61,8 +90,11 @@ final class DumpRules {
         if (sql.replace("\\", "").toLowerCase(Locale.ROOT).contains(EngineAccess.OPERATOR)) {
             return Optional.of("a dump may not name the account " + EngineAccess.OPERATOR);
         }
-        return !STATIC.matcher(sql).lookingAt() && DYNAMIC.matcher(sql).find()
-                ? Optional.of("a dump may not use CALL, EXECUTE or blocks")
+        return !STATIC.matcher(sql).lookingAt()
+                        && !OF_PREPARED.matcher(plain(sql)).matches()
+                        && DYNAMIC.matcher(sql).find()
+                ? Optional.of(
+                        "a dump may not use CALL, blocks, EXECUTE IMMEDIATE, or PREPARE other than from a variable")
                 : Optional.empty();
     }
 

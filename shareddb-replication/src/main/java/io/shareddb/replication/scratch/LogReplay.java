@@ -3,18 +3,28 @@ package io.shareddb.replication.scratch;
 import io.netty.channel.EventLoopGroup;
 import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.replication.archive.TransactionArchive;
+import io.shareddb.replication.archive.TransactionCursor;
+import io.shareddb.replication.archive.TransactionRecord;
 import io.shareddb.replication.dump.Workspace;
 import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineFamily;
 import io.shareddb.replication.engine.EngineState;
+import io.shareddb.replication.engine.sql.AdminSession;
+import io.shareddb.replication.engine.sql.EventStates;
+import io.shareddb.replication.engine.sql.GlobalVariables;
 import io.shareddb.replication.gtid.EnginePosition;
+import io.shareddb.replication.history.TransactionDecoder;
 import io.shareddb.replication.relay.AppliedWait;
 import io.shareddb.replication.relay.BinlogServer;
 import io.shareddb.replication.relay.RelayConfig;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
@@ -26,6 +36,8 @@ import java.util.function.LongConsumer;
  * @param to the position after the transaction {@code toSeq}
  */
 public record LogReplay(TransactionArchive archive, String from, EnginePosition to, long toSeq) {
+    private static final Duration READ_LIMIT = Duration.ofSeconds(5);
+    private static final int MAX_RECORD_BYTES = 4096;
     private static final Duration LOOK = Duration.ofMillis(200);
 
     /** Blocks until the engine holds exactly {@code toSeq}; {@code sent} hears the last transaction that it got. */
@@ -36,6 +48,10 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
         EventLoopGroup loop = EventLoops.start(1, "replay");
         try (BinlogServer relay =
                 new BinlogServer(RelayConfig.onLoopback(), family, archive, applier, loop, new SecureRandom())) {
+            Map<String, String> eventStates;
+            try (AdminSession session = AdminSession.open(scratch.access().administration())) {
+                eventStates = EventStates.present(session);
+            }
             engine.assumePosition(family.position(from));
             engine.follow(relay.address(), family.position(from));
             scratch.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
@@ -51,8 +67,41 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
             }
             engine.stopFollowing();
             scratch.execute("SET GLOBAL read_only=0");
+            try (AdminSession session = AdminSession.open(scratch.access().administration())) {
+
+                EventStates.restore(session, () -> CompletableFuture.supplyAsync(
+                                () -> replayEventStates(eventStates, family.position(from)), loop)
+                        .join());
+            }
         } finally {
             var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    /**
+     * Applies the leader's records of events to {@code states}, because a scratch engine skips the table that holds
+     * them.
+     * The leader records a change in the transaction after it, so this reads one transaction beyond the target.
+     */
+    private Map<String, String> replayEventStates(Map<String, String> states, EnginePosition start) {
+        long last = Math.min(toSeq + 1, archive.committed().seq());
+        long first = archive.resolve(start).nextSeq();
+        try (TransactionCursor cursor = archive.read(first)) {
+            for (long seq = first; seq <= last; seq++) {
+                TransactionRecord next = Objects.requireNonNull(cursor.next(READ_LIMIT), "a committed transaction");
+                TransactionDecoder.read(next, MAX_RECORD_BYTES, (table, change) -> {
+                    if (table.name().equals("mysql." + GlobalVariables.NAME)) {
+                        Optional.ofNullable(change.before())
+                                .ifPresent(row -> states.remove(String.valueOf(row.get(0))));
+                        Optional.ofNullable(change.after())
+                                .ifPresent(row -> states.put(String.valueOf(row.get(0)), String.valueOf(row.get(1))));
+                    }
+                });
+            }
+            return states;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new EngineException("interrupted while the states of events were read", e);
         }
     }
 

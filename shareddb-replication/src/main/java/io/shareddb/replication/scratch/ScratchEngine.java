@@ -174,7 +174,8 @@ public final class ScratchEngine implements AutoCloseable {
         List<TableChecksum> checksums = new ArrayList<>();
         try (BulkConnection connection = RowScan.prepare(BulkConnection.open(access()))) {
             for (SchemaObject table : schema.objects(SchemaObject.Kind.TABLE)) {
-                checksums.add(RowScan.checksum(connection, schema.rows(table), workspace));
+                checksums.add(RowScan.checksum(connection, schema.rows(table), workspace)
+                        .with(RowScan.engineDigest(connection, schema.rows(table))));
             }
         }
         return checksums;

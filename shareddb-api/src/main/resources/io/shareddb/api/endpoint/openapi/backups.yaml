@@ -146,4 +146,12 @@ components:
           description: Empty in lists.
           items:
             type: object
-            properties: {database: {type: string}, name: {type: string}, rows: {type: integer}, checksum: {type: string}}
+            properties:
+              database: {type: string}
+              name: {type: string}
+              rows: {type: integer}
+              checksum: {type: string}
+              engine:
+                type: [object, "null"]
+                description: The engine's own count and checksum of the same snapshot.
+                properties: {rows: {type: integer}, sum: {type: string}}

@@ -57,6 +57,7 @@ components:
         node: {type: [string, "null"], description: The node that it is about; null for the whole cluster.}
         by: {type: string, description: Who asked for it.}
         key: {type: string, description: The Idempotency-Key with which it was asked for.}
+        requestHash: {type: string, description: Identifies the request that had that key.}
         startedAt: {type: string, format: date-time}
         endedAt: {type: [string, "null"], format: date-time}
         state: {type: string, enum: [running, done, failed, cancelled]}

@@ -14,6 +14,7 @@ import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.engine.InternalSessions;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -79,7 +80,7 @@ public final class BulkConnection implements AutoCloseable {
         return open(new InetSocketAddress(access.host(), access.port()), access.account(), Map.of());
     }
 
-    /** The same for any server and account, with connection attributes. */
+    /** Connects to any server as any account, and applies {@link InternalSessions#SETUP}. */
     public static BulkConnection open(InetSocketAddress server, Credentials account, Map<String, String> attributes)
             throws IOException {
         Socket socket = new Socket();
@@ -93,6 +94,7 @@ public final class BulkConnection implements AutoCloseable {
                     .withAttributes(attributes)
                     .withCapabilities(WANTED)
                     .withRequestPublicKey(true)); // as the driver's connections do
+            connection.execute(InternalSessions.SETUP);
             socket.setSoTimeout(SILENCE_MILLIS);
             return connection;
         } catch (IOException | RuntimeException e) {

@@ -183,7 +183,7 @@ final class MariaDbEngine extends SqlEngine {
                 }
                 throw new EngineException("cannot make the engine read-only: " + e.getMessage(), e);
             } finally {
-                session.execute("SET SESSION max_statement_time=DEFAULT");
+                session.execute("SET SESSION max_statement_time=0");
             }
         }
     }

@@ -10,6 +10,7 @@ import io.shareddb.replication.engine.sql.Sessions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** MariaDB that somebody else runs. */
@@ -78,9 +79,10 @@ public final class MariaDbExternalDialect implements ExternalDialect {
         if (!variables.text("gtid_domain_id").equals("0")) {
             problems.add("gtid_domain_id is " + variables.text("gtid_domain_id") + " (add the line: gtid_domain_id=0)");
         }
-        if (!variables.text("slave_skip_errors").equals("OFF")) {
+        // MariaDB logs a REVOKE ALL that fails with 1269 as a success.
+        if (!Set.of("OFF", "1269").contains(variables.text("slave_skip_errors"))) {
             problems.add("slave_skip_errors is " + variables.text("slave_skip_errors")
-                    + " (remove it: followers must apply everything)");
+                    + " (expected: 1269 or OFF; followers must apply everything else)");
         }
         for (String filter : FILTERS) {
             if (!variables.text(filter).isEmpty()) {

@@ -113,7 +113,8 @@ public final class CopyWriter implements CopyTarget {
                         + " action_timing, event_manipulation, action_order")) {
             String database = AdminSession.text(row, "ts");
             String name = Quoting.name(database) + "." + Quoting.name(AdminSession.text(row, "tn"));
-            Map<String, @Nullable String> trigger = one(session, "SHOW CREATE TRIGGER " + name);
+            Map<String, @Nullable String> trigger =
+                    ShownDefinition.row(session, "TRIGGER " + name).orElse(Map.of());
             all.add(inContext(Kind.TRIGGER, name, database, trigger, "sql original statement"));
         }
         return all;

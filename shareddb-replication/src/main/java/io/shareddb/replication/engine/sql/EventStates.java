@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,8 +51,18 @@ public final class EventStates {
      * @param session writes nothing to the binlog
      */
     static void restore(AdminSession session) {
+        restore(session, () -> recorded(session));
+    }
+
+    /** Returns the rows that a leader would record for the present states of events. */
+    public static Map<String, String> present(AdminSession session) {
+        return states(session.rows(NOT_RUNNING));
+    }
+
+    /** Gives the events that an applier has disabled their states from {@code rows}, which is asked only if needed. */
+    public static void restore(AdminSession session, Supplier<Map<String, String>> rows) {
         List<Map<String, @Nullable String>> events = session.rows(NOT_RUNNING + " AND status <> '" + DISABLED + "'");
-        Map<String, String> recorded = events.isEmpty() ? Map.of() : recorded(session);
+        Map<String, String> recorded = events.isEmpty() ? Map.of() : rows.get();
         for (Map<String, @Nullable String> event : events) {
             String status = recorded.get(AdminSession.text(event, "k"));
             if (status == null) {

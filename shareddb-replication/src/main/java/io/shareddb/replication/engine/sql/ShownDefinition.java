@@ -6,8 +6,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Reads {@code SHOW CREATE}, in which MariaDB leaves binary strings raw. Stateless. */
 public final class ShownDefinition {
@@ -29,13 +32,37 @@ public final class ShownDefinition {
             if (text.indexOf(UNDECODABLE) < 0) {
                 return text;
             }
-            return utf8(QUOTED.matcher(new String(shown.getBytes(2), StandardCharsets.ISO_8859_1))
+            String bytes = new String(shown.getBytes(2), StandardCharsets.ISO_8859_1);
+            String introducer = object.startsWith("VIEW ") ? introducerOf(shown.getString("collation_connection")) : "";
+            return utf8(QUOTED.matcher(bytes)
                     .replaceAll(quoted -> isUtf8(quoted.group())
                             ? Matcher.quoteReplacement(quoted.group())
-                            : hexadecimal(quoted.group(1))));
+                            : (hasIntroducer(bytes, quoted.start()) ? "" : introducer) + hexadecimal(quoted.group(1))));
         } catch (SQLException e) {
             throw new EngineException("cannot read the definition of " + object + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the row of {@code SHOW CREATE}. The engine converts the text from its author's character set. */
+    public static Optional<Map<String, @Nullable String>> row(AdminSession session, String object) {
+        session.execute("SET character_set_results=utf8mb4");
+        try {
+            return session.row("SHOW CREATE " + object);
+        } finally {
+            session.execute("SET character_set_results=NULL");
+        }
+    }
+
+    /** A view's literals are in the character set of its author's connection. Plain hexadecimal would be binary. */
+    private static String introducerOf(String collation) {
+        return collation.startsWith("utf8") ? "" : "_" + collation.replaceFirst("_.*", "");
+    }
+
+    /**
+     * The engine puts a space or a symbol before a literal, unless an introducer such as {@code _latin1} precedes it.
+     */
+    private static boolean hasIntroducer(String definition, int literal) {
+        return Character.isLetterOrDigit(definition.charAt(literal - 1));
     }
 
     private static String utf8(String bytes) {

@@ -138,6 +138,10 @@ class ClusterApiIT {
                     .isEqualTo(name(to));
             assertThat(ask(third, "POST", once, body).body().at("/operation/id"))
                     .isEqualTo(started.body().at("/operation/id"));
+            assertThat(ask(third, "POST", once, body.replace("}", ",\"force\":true}"))
+                            .status())
+                    .as("another request with the same key")
+                    .isEqualTo(422);
             listener.await("\"kind\":\"switchover\"");
             listener.await(name(to) + " became the leader (switchover from " + name(leader) + ")");
         }

@@ -1,0 +1,225 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.SharedDbTest;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** Compares backups, uploads and undo with the engine's own {@code mariadb} and {@code mariadb-dump} programs. */
+@SharedDbTest(mode = NodeMode.PROCESS, exclusive = true) // changes global variables, and replays the whole history
+@Tag(Tags.MARIADB)
+class ExactBackupIT {
+    private static final int ROUNDS = Depth.rounds("shareddb.backup.rounds", 1, 30);
+
+    /** Global settings that change what a new session reads or writes. */
+    private static final Map<String, String> HOSTILE = new TreeMap<>(Map.ofEntries(
+            Map.entry("sql_select_limit", "1"),
+            Map.entry("max_join_size", "2"),
+            Map.entry("sql_mode", "'ANSI,NO_BACKSLASH_ESCAPES,PAD_CHAR_TO_FULL_LENGTH,NO_ZERO_DATE'"),
+            Map.entry("time_zone", "'+08:00'"),
+            Map.entry("group_concat_max_len", "4"),
+            Map.entry("sql_safe_updates", "1"),
+            Map.entry("sql_auto_is_null", "1"),
+            Map.entry("div_precision_increment", "0"),
+            Map.entry("max_error_count", "0"),
+            Map.entry("max_sort_length", "64"),
+            Map.entry("auto_increment_increment", "7"),
+            Map.entry("explicit_defaults_for_timestamp", "0")));
+
+    private static final List<String> CHARSETS =
+            List.of("latin1", "cp1250", "cp1251", "sjis", "gbk", "big5", "utf8mb3", "utf8mb4", "utf16", "binary");
+
+    private final DatabaseClient db;
+
+    ExactBackupIT(TestCluster cluster, TestDatabase database) throws SQLException {
+        db = new DatabaseClient(cluster, database);
+    }
+
+    @AfterEach
+    void disconnect() throws SQLException {
+        db.close();
+    }
+
+    @Test
+    @Tag(Tags.RANDOM)
+    void randomDatabasesSurviveRestoreUploadAndUndoUnderHostileGlobalSettings() throws Throwable {
+        Random random = new Random(Seed.of(1));
+        db.execute("CREATE USER varied");
+        for (int round = 0; round < ROUNDS; round++) {
+            List<String> hostile = new ArrayList<>(HOSTILE.keySet());
+            if (round > 0) {
+                hostile.removeIf(name -> random.nextBoolean());
+            }
+            List<String> tables = createRandomDatabase(random);
+            String original = db.dump();
+            List<JsonNode> backup = new ArrayList<>();
+            under(hostile, () -> {
+                backup.add(db.backUp());
+                emptyDatabase();
+                db.restore(backup.get(0));
+            });
+            assertThat(db.dump()).as("restore under %s", hostile).isEqualTo(original);
+
+            under(hostile, () -> {
+                JsonNode uploaded = db.upload(db.backups().download(BackupClient.path(backup.get(0)) + "/file", 0));
+                emptyDatabase();
+                db.restore(uploaded);
+            });
+            assertThat(db.dump()).as("upload under %s", hostile).isEqualTo(original);
+
+            under(hostile, () -> {
+                for (String table : tables) {
+                    db.execute("DELETE FROM " + table + " WHERE id > 0");
+                    db.undoLast();
+                }
+            });
+            assertThat(db.dump()).as("undo under %s", hostile).isEqualTo(original);
+            emptyDatabase();
+        }
+    }
+
+    /** Returns the tables whose deletion can be undone. */
+    private List<String> createRandomDatabase(Random random) throws Exception {
+        VariedTables varied = new VariedTables(random, false);
+        db.execute(varied.definitions().toArray(String[]::new));
+        db.execute(Stream.generate(varied::changeOfRows).limit(40).toArray(String[]::new));
+        db.execute("DROP TABLE keyless", "CREATE TABLE keyless (n INT)"); // a dump has no order for such rows
+        List<String> tables = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            String engine = List.of("InnoDB", "MyISAM", "Aria", "InnoDB").get(i);
+            String charset = CHARSETS.get(random.nextInt(CHARSETS.size()));
+            String table = "text_" + i;
+            db.execute("CREATE TABLE " + table + " (id INT AUTO_INCREMENT PRIMARY KEY, fixed CHAR(20), body TEXT,"
+                    + " at TIMESTAMP NULL) ENGINE=" + engine + " CHARSET=" + charset);
+            for (int row = 0; row < 6; row++) {
+                byte[] bytes = new byte[2 * random.nextInt(10)];
+                random.nextBytes(bytes);
+                String text = "CONVERT(X'" + HexFormat.of().formatHex(bytes) + "' USING " + charset + ")";
+                db.execute("INSERT IGNORE INTO " + table + " VALUES (NULL, " + text + ", " + text + ", FROM_UNIXTIME("
+                        + random.nextInt(1, Integer.MAX_VALUE) + "))");
+            }
+            db.execute("DELETE FROM " + table + " WHERE id > 4"); // leaves the counter ahead of the rows
+            if (engine.equals("InnoDB")) {
+                tables.add(table);
+            }
+        }
+
+        return tables;
+    }
+
+    private void under(List<String> hostile, Executable work) throws Throwable {
+        try {
+            for (String name : hostile) {
+                db.execute("SET GLOBAL " + name + " = " + HOSTILE.get(name));
+            }
+            work.execute();
+        } finally {
+            for (String name : hostile) {
+                db.execute("SET GLOBAL " + name + " = DEFAULT");
+            }
+        }
+    }
+
+    private void emptyDatabase() throws SQLException {
+        db.execute("DROP DATABASE " + db.name(), "CREATE DATABASE " + db.name(), "USE " + db.name());
+    }
+
+    @Test
+    void uploadGivesTheSameResultAsTheClientProgram() throws Throwable {
+        byte[] script = """
+                /*!40101 SET NAMES sjis */;
+                /*!50717 SET @bulk = 'SET @unused = 0' */;
+                /*!50717 PREPARE s FROM @bulk */;
+                /*!50717 EXECUTE s */;
+                USE %s
+                CREATE TABLE t (id INT PRIMARY KEY, word VARCHAR(9), at TIMESTAMP NULL) CHARSET sjis;
+                INSERT INTO t VALUES (1, '予定表', '2024-05-01 20:00:00');
+                INSERT INTO t VALUES (2, 'b', NULL);
+                CREATE VIEW v AS SELECT id FROM elsewhere.users;
+                """.formatted(db.name()).getBytes(Charset.forName("Shift_JIS"));
+        db.execute("CREATE DATABASE elsewhere", "CREATE TABLE elsewhere.users (id INT PRIMARY KEY)");
+        under(List.of("time_zone"), () -> {
+            db.load(script, "sjis");
+            String expected = db.dump();
+            emptyDatabase();
+            db.restore(db.upload(script));
+            assertThat(db.dump()).isEqualTo(expected);
+        });
+    }
+
+    @Test
+    void backupWithAViewOfTheOperatorCanBeUploaded(TestCluster cluster) throws Exception {
+        db.execute("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1)");
+        String sql = "CREATE VIEW " + db.name() + ".v AS SELECT id FROM " + db.name() + ".t";
+        var created = cluster.leader().send("POST", "/v1/query", "{\"write\":true,\"sql\":\"" + sql + "\"}");
+        assertThat(created.statusCode()).as(created.body()).isEqualTo(200);
+        byte[] file = db.backups().download(BackupClient.path(db.backups().run("/v1/backups", "")) + "/file", 0);
+        emptyDatabase();
+        db.restore(db.upload(file));
+        assertThat(db.column("SELECT id FROM v")).containsExactly("1");
+    }
+
+    @Test
+    void rollbackRestoresAnEnabledEventAndTheCounterOfATruncatedTable() throws Exception {
+        db.backups().run("/v1/backups", "");
+        db.execute(
+                "CREATE TABLE t (id INT AUTO_INCREMENT PRIMARY KEY)",
+                "INSERT INTO t VALUES (1), (2), (5)",
+                "DELETE FROM t WHERE id = 5",
+                "CREATE EVENT cleanup ON SCHEDULE EVERY 1 DAY STARTS '2037-01-01' DO DELETE FROM t");
+        String seq = db.seq();
+        db.execute("DROP EVENT cleanup", "TRUNCATE t");
+        db.backups().rollBack(seq, db.name());
+        db.execute("INSERT INTO t VALUES (NULL)");
+        assertThat(db.column("SELECT MAX(id) FROM t")).containsExactly("6");
+        assertThat(db.column("SELECT status FROM information_schema.events WHERE event_schema = DATABASE()"))
+                .containsExactly("ENABLED");
+    }
+
+    @Test
+    void programsOfAClientWithAnotherCharacterSetKeepTheirText() throws Exception {
+        String script = """
+                CREATE TABLE t (id INT PRIMARY KEY, note VARCHAR(20)) CHARSET cp1250;
+                CREATE TRIGGER mark BEFORE INSERT ON t FOR EACH ROW SET NEW.note = 'łódź';
+                CREATE PROCEDURE greet() SELECT 'łódź';
+                CREATE VIEW town AS SELECT 'łódź' AS name;
+                """;
+        db.load(script.getBytes(Charset.forName("windows-1250")), "cp1250");
+        JsonNode backup = db.backUp();
+        emptyDatabase();
+        db.restore(backup);
+        db.execute("INSERT INTO t VALUES (1, '')");
+        for (String sql : List.of("SELECT note FROM t", "CALL greet()", "SELECT name FROM town")) {
+            assertThat(db.column(sql)).as(sql).containsExactly("łódź");
+        }
+    }
+
+    @Test
+    void uploadCannotHideAPreparedTextInAnotherCharacterSet() throws Exception {
+        String hidden = HexFormat.of().formatHex("DO 1".getBytes(StandardCharsets.US_ASCII));
+        String script = "SET character_set_connection = binary; SET @s = _utf16 0x" + hidden + "; PREPARE p FROM @s;";
+        BackupClient backups = db.backups();
+        assertThat(backups.failure(backups.upload(script.getBytes(StandardCharsets.US_ASCII))))
+                .contains("plain ASCII");
+    }
+}

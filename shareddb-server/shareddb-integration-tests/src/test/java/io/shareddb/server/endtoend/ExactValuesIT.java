@@ -1,0 +1,180 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.replication.engine.EngineUnderTest;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Undo, the history and the data API neither change nor lose a value. */
+@OnFeatureCluster
+class ExactValuesIT {
+    private final DatabaseClient db;
+
+    ExactValuesIT(TestCluster cluster, TestDatabase database) throws SQLException {
+        db = new DatabaseClient(cluster, database);
+    }
+
+    @AfterEach
+    void disconnect() throws SQLException {
+        db.close();
+    }
+
+    @Test
+    void dryRunOfUndoWritesNothingToATableWithoutTransactions() throws Exception {
+        db.execute("CREATE TABLE t (id INT PRIMARY KEY) ENGINE=MyISAM", "INSERT INTO t VALUES (1), (2)");
+        String seq = db.seq();
+        db.undo(seq, true);
+        assertThat(db.column("SELECT id FROM t ORDER BY id")).containsExactly("1", "2");
+        assertThat(db.seq()).isEqualTo(seq);
+    }
+
+    @Test
+    void undoRestoresBytesThatAreUndefinedInTheirCharacterSet() throws Exception {
+        db.execute(
+                "CREATE TABLE t (id INT PRIMARY KEY, body TEXT) CHARSET latin1",
+                "INSERT INTO t VALUES (1, _latin1 X'C3818D8F909D')",
+                "DELETE FROM t");
+        db.undoLast();
+        assertThat(db.column("SELECT HEX(body) FROM t")).containsExactly("C3818D8F909D");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            VARCHAR(99)  | 12345678901 | VARCHAR(10)
+            INT          | 70000       | SMALLINT
+            DECIMAL(6,3) | 1.234       | DECIMAL(6,1)
+            DATETIME(3)  | 20200101100000.5 | DATETIME
+            """)
+    void undoIsRefusedIfTheColumnNoLongerHoldsTheValue(String before, String value, String after) throws Exception {
+        db.execute(
+                "CREATE TABLE t (id INT PRIMARY KEY, v " + before + ")",
+                "INSERT INTO t VALUES (1, " + value + ")",
+                "DELETE FROM t");
+        String seq = db.seq();
+        db.execute("ALTER TABLE t MODIFY v " + after);
+        db.seq();
+        assertThat(db.undo(seq, false).status()).isEqualTo(409);
+        assertThat(db.column("SELECT id FROM t")).isEmpty();
+    }
+
+    @Test
+    void undoIgnoresTheHiddenColumnOfALongUniqueKey() throws Exception {
+        String key = EngineUnderTest.isMySql() ? "((MD5(url)))" : "(url)";
+        db.execute(
+                "CREATE TABLE t (id INT PRIMARY KEY, url VARCHAR(2048), UNIQUE " + key + ")",
+                "INSERT INTO t VALUES (1, 'a'), (2, 'b')",
+                "DELETE FROM t");
+        db.undoLast();
+        assertThat(db.column("SELECT url FROM t ORDER BY id")).containsExactly("a", "b");
+    }
+
+    @Test
+    void undoSkipsForeignKeyChecksIfTheTransactionDid() throws Exception {
+        db.execute(
+                "CREATE TABLE parents (id INT PRIMARY KEY)",
+                "CREATE TABLE children (id INT PRIMARY KEY, parent INT, FOREIGN KEY (parent) REFERENCES parents (id))",
+                "INSERT INTO parents VALUES (1)",
+                "INSERT INTO children VALUES (2, 1)");
+        db.execute("SET foreign_key_checks = 0", "BEGIN", "DELETE FROM parents", "DELETE FROM children", "COMMIT");
+        db.undoLast();
+        assertThat(db.column("SELECT c.id FROM children c JOIN parents p ON c.parent = p.id"))
+                .containsExactly("2");
+    }
+
+    @Test
+    void historyFindsARowByAKeyOfAnyType() throws Exception {
+        Map<String, String> keys = new LinkedHashMap<>(Map.of(
+                "BIGINT UNSIGNED", "18446744073709551615",
+                "VARCHAR(9) CHARSET latin1", "é,x",
+                "DECIMAL(6,2)", "1.50",
+                "DATETIME(3)", "2020-01-01 10:00:00.500"));
+        if (!EngineUnderTest.isMySql()) {
+            keys.put("UUID", "f47ac10b-58cc-4372-a567-0e02b2c30000");
+            keys.put("INET6", "2001:db8::1");
+            keys.put("INET4", "10.1.2.3");
+        }
+        for (Map.Entry<String, String> key : keys.entrySet()) {
+            String table = "t_" + key.getKey().replaceAll("\\W", "").toLowerCase(Locale.ROOT);
+            db.execute(
+                    "CREATE TABLE " + table + " (k " + key.getKey() + " PRIMARY KEY)",
+                    "INSERT INTO " + table + " VALUES ('" + key.getValue() + "')");
+            String path = "/v1/transactions?table=" + db.name() + "." + table + "&key="
+                    + URLEncoder.encode(key.getValue(), StandardCharsets.UTF_8);
+            assertThat(db.get(path).json().path("items")).as(key.getKey()).hasSize(1);
+        }
+    }
+
+    @Test
+    void changeStreamDoesNotMaskACheckOnAColumnNamedPassword() throws Exception {
+        String sql = "CREATE TABLE t (id INT PRIMARY KEY, password VARCHAR(99) CHECK (password <> ''))";
+        db.execute(sql);
+        assertThat(db.get("/v1/changes?from=" + db.seq() + "&tables=" + db.name() + ".*")
+                        .text())
+                .contains(sql);
+    }
+
+    @Test
+    void rowsAreValidJsonAndMatchAFilterOnTheirOwnValue() throws Exception {
+        db.execute(
+                "CREATE TABLE t (id INT(5) ZEROFILL PRIMARY KEY, name VARCHAR(20) CHARSET latin1,"
+                        + " price DOUBLE(8,2) ZEROFILL, discount FLOAT)",
+                "INSERT INTO t VALUES (1, 'Müller', 12.5, 19.99)");
+        JsonNode row = db.rows("t", "filter=discount:eq:19.99").at("/rows/0");
+        assertThat(row.toString()).isEqualTo("[1,\"Müller\",12.5,19.99]");
+    }
+
+    @Test
+    void pagesByTimestampCoverTheHourThatOccursTwice() throws Exception {
+        db.execute("CREATE TABLE t (id INT PRIMARY KEY, at TIMESTAMP NOT NULL, KEY (at))", "SET time_zone = '+00:00'");
+        for (int id = 1; id <= 8; id++) {
+            db.execute("INSERT INTO t VALUES (" + id + ", '2024-10-26 23:30:00' + INTERVAL " + 20 * id + " MINUTE)");
+        }
+        db.execute("SET GLOBAL time_zone = 'Europe/Berlin'");
+        try {
+            List<Integer> ids = new ArrayList<>();
+            String after = "";
+            do {
+                JsonNode page = db.rows("t", "sort=at&limit=2" + after);
+                page.path("rows").forEach(row -> ids.add(row.get(0).asInt()));
+                after = page.hasNonNull("next") ? "&after=" + page.get("next").asText() : "";
+            } while (!after.isEmpty() && ids.size() <= 8);
+            assertThat(ids).containsExactly(1, 2, 3, 4, 5, 6, 7, 8);
+        } finally {
+            db.execute("SET GLOBAL time_zone = DEFAULT");
+        }
+    }
+
+    @Test
+    void readOnlyQueryIsRefusedIfItsParameterGrowsBeyondWhatTheProxyReads() throws Exception {
+        String backslashes = "\\\\".repeat(450_000); // each doubles when it is escaped
+        ApiClient.Answer answer = db.backups()
+                .api()
+                .query("{'sql':'SELECT LENGTH(:a), LENGTH(:a)','parameters':{'a':'" + backslashes + "'}}");
+        // The proxy closes the connection with its refusal, which may happen before the whole text is sent.
+        assertThat(answer.status()).as(answer.text()).isIn(403, 503);
+    }
+
+    @Test
+    void undoThatKeepsConflictsDoesNotDeleteANewerRowWithAFormerKey() throws Exception {
+        db.execute("CREATE TABLE t (id INT PRIMARY KEY, v TEXT)");
+        db.execute("BEGIN", "INSERT INTO t VALUES (1, 'old')", "UPDATE t SET id = 2", "COMMIT");
+        String seq = db.seq();
+        db.execute("INSERT INTO t VALUES (1, 'new')");
+        db.backups().api().send("POST", "/v1/transactions/" + seq + "/revert", "{'onConflict':'keep'}");
+        assertThat(db.column("SELECT v FROM t ORDER BY id")).containsExactly("new", "old");
+    }
+}
