@@ -37,7 +37,9 @@ import io.shareddb.replication.capture.CommitTimings;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineKind;
 import io.shareddb.replication.engine.EngineProcess;
+import io.shareddb.replication.engine.managed.MachineBoot;
 import io.shareddb.replication.engine.managed.ManagedEngine;
+import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.log.LogCorruptException;
 import io.shareddb.replication.log.LogTimings;
 import io.shareddb.replication.log.NodeId;
@@ -158,7 +160,7 @@ final class ClusterMember implements AutoCloseable {
         replacement = new LogReplacement(local, this::peers, peers::remove, this::leaveLeadership, failed::accept);
         former = new RetiredLog(layout);
         Leadership leadership = new Leadership(local, replacement, failed);
-        Files.createDirectories(layout.archive());
+        DurableFiles.createDirectories(layout.archive());
         archive = opened.add("archive", new LogArchive(layout.archive(), ManagedEngine.families(), log, leadership));
         unchecked = new UncheckedDefinitions(store);
         engine.ifPresent(process -> archive.onDefinition(unchecked::add));
@@ -213,7 +215,10 @@ final class ClusterMember implements AutoCloseable {
         role.addListener(absence);
         leadership.role = role;
         history = new LogRetentionAdapter(config.nodeName(), log, archive, engine);
-        disk = opened.add("disk", new ProbedDisk(layout.directory(), layout.diskProbe(), config.nodeName() + "-disk"));
+        disk = opened.add(
+                "disk",
+                new ProbedDisk(
+                        layout.directory(), layout.diskProbe(), config.nodeName() + "-disk", () -> checkFiles(layout)));
         storage = new Storage(
                 config.nodeName(),
                 disk,
@@ -247,6 +252,14 @@ final class ClusterMember implements AutoCloseable {
                 clients,
                 Optional.ofNullable(membership.adopted()),
                 config.cluster().engineSyncs() ? "" : MachineBoot.id());
+    }
+
+    /** A process keeps writing to files that were deleted, but its commits would not survive a restart. */
+    private void checkFiles(NodeLayout layout) {
+        if (logRuns && Files.notExists(layout.log())) {
+            failed.accept(new IOException(layout.log() + " was deleted while the node ran"));
+        }
+        engine().ifPresent(EngineProcess::killIfDataIsDeleted);
     }
 
     private static ScheduledExecutorService ownThread(String name) {
@@ -300,7 +313,7 @@ final class ClusterMember implements AutoCloseable {
     private static RaftReplicatedLog openLog(
             NodeConfig config, NodeLayout layout, Membership membership, NodeId id, NettyLogTransport transport)
             throws IOException {
-        Files.createDirectories(layout.log());
+        DurableFiles.createDirectories(layout.log());
         Duration leaderTimeout = config.cluster().leaderTimeout();
         LogSettings usual = LogSettings.of(membership.clusterId(), id, membership.ids())
                 .withTimes(leaderTimeout.dividedBy(HEARTBEATS_PER_TIMEOUT), leaderTimeout);

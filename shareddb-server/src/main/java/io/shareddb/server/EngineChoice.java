@@ -18,6 +18,7 @@ import io.shareddb.replication.engine.managed.ManagedEngine;
 import io.shareddb.replication.engine.managed.ManagedEngineConfig;
 import io.shareddb.replication.engine.mariadb.MariaDbExternalDialect;
 import io.shareddb.replication.engine.mysql.MySqlExternalDialect;
+import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.log.NodeId;
 import io.shareddb.server.config.EngineConfig;
 import io.shareddb.server.config.NodeConfig;
@@ -198,7 +199,7 @@ final class EngineChoice {
         while (true) {
             try {
                 EngineFamily family = ExternalEngine.familyOf(external);
-                Files.writeString(file, family.name() + "\n");
+                DurableFiles.write(file, family.name() + "\n");
                 return family;
             } catch (EngineException e) {
                 String why = String.valueOf(e.getMessage());

@@ -95,7 +95,10 @@ final class Operations {
                 ? member.role().handOver(Optional.empty(), false).thenCompose(leader -> member.member(leader)
                         .map(next -> peers.remove(next.api(), exact))
                         .orElseGet(() -> refused("it is not known where the new leader is, " + leader)))
-                : member.keeper().remove(node, request.force()).thenApply(members -> request);
+                : member.role()
+                        .prepareRemoval()
+                        .thenCompose(synced -> member.keeper().remove(node, request.force()))
+                        .thenApply(members -> request);
     }
 
     /** Passed on, once, if another node leads. */

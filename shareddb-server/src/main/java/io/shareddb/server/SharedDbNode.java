@@ -34,6 +34,7 @@ import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.replication.engine.EngineProcess;
 import io.shareddb.replication.engine.FoundEngine;
 import io.shareddb.replication.engine.sql.AccountReader;
+import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.log.Members;
 import io.shareddb.replication.log.RemovedException;
 import io.shareddb.replication.log.raft.RaftReplicatedLog;
@@ -61,7 +62,6 @@ import io.shareddb.server.tls.PeerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -140,7 +140,7 @@ public final class SharedDbNode implements AutoCloseable {
 
     private SharedDbNode(NodeConfig given) throws IOException {
         this.layout = new NodeLayout(given.dataDirectory());
-        Files.createDirectories(layout.directory());
+        DurableFiles.createDirectories(layout.directory());
         cleanup.add("lock", PidFile.take(layout.operatorPid()));
         try {
             store = new FileStateStore(layout.directory());

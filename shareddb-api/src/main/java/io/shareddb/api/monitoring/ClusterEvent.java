@@ -46,4 +46,9 @@ public record ClusterEvent(
             return 0;
         }
     }
+
+    /** Tells whether this is the result of a self-check that reached a conclusion. */
+    boolean isCheckVerdict() {
+        return kind.equals(CHECK) && !level.equals("warn");
+    }
 }

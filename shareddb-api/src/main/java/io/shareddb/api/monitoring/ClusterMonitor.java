@@ -309,12 +309,7 @@ public final class ClusterMonitor implements AutoCloseable {
 
     /** What the last self-check said that came to a conclusion. */
     private boolean dataDiffer() {
-        return events
-                .newest(
-                        1,
-                        event -> event.kind().equals(ClusterEvent.CHECK)
-                                && !event.level().equals("warn"))
-                .stream()
+        return events.newest(1, ClusterEvent::isCheckVerdict).stream()
                 .anyMatch(event -> event.level().equals("error"));
     }
 

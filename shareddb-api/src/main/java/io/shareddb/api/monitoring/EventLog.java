@@ -2,10 +2,10 @@ package io.shareddb.api.monitoring;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.replication.folder.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,7 +79,10 @@ final class EventLog {
         }
         events.add(event);
         if (events.size() > MAX_EVENTS) {
-            ids.remove(events.remove(0).id());
+            // Health depends on the last verdict, however old it is.
+            boolean lastVerdict =
+                    events.get(0).isCheckVerdict() && events.stream().skip(1).noneMatch(ClusterEvent::isCheckVerdict);
+            ids.remove(events.remove(lastVerdict ? 1 : 0).id());
         }
         return true;
     }
@@ -93,7 +97,8 @@ final class EventLog {
     synchronized void add(ClusterEvent event) {
         boolean tooOld = events.size() == MAX_EVENTS
                 && ClusterEvent.millisOf(event.id())
-                        < ClusterEvent.millisOf(events.get(0).id());
+                        < ClusterEvent.millisOf(events.get(events.get(0).isCheckVerdict() ? 1 : 0)
+                                .id());
         if (tooOld || !keep(event)) {
             return;
         }
@@ -104,9 +109,8 @@ final class EventLog {
     private synchronized void write(Path to, ClusterEvent event) {
         try {
             if (lines >= 2 * MAX_EVENTS) {
-                Path fresh = to.resolveSibling(to.getFileName() + ".new");
-                Files.write(fresh, events.stream().map(EventLog::line).toList());
-                Files.move(fresh, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                DurableFiles.write(
+                        to, events.stream().map(known -> line(known) + "\n").collect(Collectors.joining()));
                 lines = events.size();
             } else {
                 Files.write(to, List.of(line(event)), StandardOpenOption.CREATE, StandardOpenOption.APPEND);

@@ -66,6 +66,7 @@ public record Health(String level, String sentence, String advice) {
                         + (node.copyPercent() == null
                                 ? ""
                                 : String.format(Locale.ROOT, " (%.0f%%)", node.copyPercent())));
+            case "STALLED" -> remarks.add(node.id() + " does not apply transactions");
             case "DRAINING" -> remarks.add(node.id() + " is drained");
             case "STOPPED" -> remarks.add(node.id() + " is stopped");
             case "FAILED" -> remarks.add(node.id() + " needs help");

@@ -222,6 +222,6 @@ public record NodeView(
         }
         return status.state() == NodeState.LEADING
                 ? "leader"
-                : status.state() == NodeState.FOLLOWING ? "follower" : "none";
+                : status.state() == NodeState.FOLLOWING || status.state() == NodeState.STALLED ? "follower" : "none";
     }
 }

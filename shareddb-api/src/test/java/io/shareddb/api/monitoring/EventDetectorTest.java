@@ -89,7 +89,7 @@ class EventDetectorTest {
     private static Operation operation(String kind, String node) {
         String at = NOON.minusSeconds(1).toString();
         return new Operation(
-                "op-1", kind, "", node, "dan", null, at, null, "running", "", null, null, false, null, null);
+                "op-1", kind, "", node, "dan", null, null, at, null, "running", "", null, null, false, null, null);
     }
 
     @Test

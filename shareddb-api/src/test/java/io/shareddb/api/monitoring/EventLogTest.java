@@ -74,4 +74,15 @@ class EventLogTest {
         assertThat(texts(here.after(unknown))).containsExactly("first", "second");
         assertThat(here.after(NOON.millis() + 60_000 + "-c")).isEmpty();
     }
+
+    @Test
+    void lastVerdictOfTheSelfCheckNeverAgesOut() {
+        EventLog log = open("a");
+        log.add(new ClusterEvent(
+                log.nextId(), NOON.instant().toString(), ClusterEvent.CHECK, "error", null, null, "differ", "", null));
+        for (int i = 0; i < 1100; i++) {
+            happens(log, "event " + i);
+        }
+        assertThat(texts(log.newest(1, ClusterEvent::isCheckVerdict))).containsExactly("differ");
+    }
 }

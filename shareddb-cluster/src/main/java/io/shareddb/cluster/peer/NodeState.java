@@ -6,6 +6,8 @@ public enum NodeState {
     STARTING,
     /** Applies what the leader writes. */
     FOLLOWING,
+    /** Follows, but its applier makes no progress. The node is not ready, and does not become the leader. */
+    STALLED,
     /** Takes writes. */
     LEADING,
     /** Its engine's content is being replaced. */

@@ -50,7 +50,7 @@ final class DonorChoice {
         return switch (status.state()) {
             case FOLLOWING -> 0;
             case LEADING -> 1;
-            case STARTING, RESEEDING, DRAINING, STOPPED, FAILED -> 2;
+            case STARTING, STALLED, RESEEDING, DRAINING, STOPPED, FAILED -> 2;
         };
     }
 }

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.repair.ReseedException;
 import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineInfo;
@@ -188,7 +189,7 @@ final class EngineRunner {
             }
             trouble = "the engine does not start: " + (failure == null ? "no reason given" : failure.getMessage());
             backOff.failed();
-            log.warn("{} (failures={})", trouble, backOff.failures(), failure);
+            log.warn("{} (failures={})", trouble, backOff.failures(), ReseedException.unlessExpected(failure));
             return;
         }
         engine = started.engine();

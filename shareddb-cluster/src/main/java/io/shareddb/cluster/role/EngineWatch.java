@@ -4,7 +4,9 @@ import io.shareddb.cluster.role.AppliedSeq.Progress;
 import io.shareddb.replication.archive.TransactionArchive;
 import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineState;
+import io.shareddb.replication.gtid.Gtid;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +21,9 @@ final class EngineWatch {
     /** Looks without an error after which an applier that does not run is taken for stopped. */
     private static final int MISSED_LOOKS = 10;
 
+    /** An applier that has work and finishes no transaction for so long is stalled. */
+    static final Duration STALL = Duration.ofSeconds(15);
+
     private record Seen(EngineState state, Progress progress) {}
 
     private final RoleExecutor thread;
@@ -31,6 +36,10 @@ final class EngineWatch {
     private int followed; // counts; what was seen of an earlier follow does not count
     private int idleLooks;
     private @Nullable String stopped;
+    private long advancedNanos; // when the applier last had no work, or had finished some
+    private boolean stalled;
+    private Optional<String> originated = Optional.empty(); // the engine's own last transaction; "" for none
+    private boolean errant;
 
     EngineWatch(RoleExecutor thread, TransactionArchive archive) {
         this.thread = thread;
@@ -54,6 +63,32 @@ final class EngineWatch {
         followed++;
         idleLooks = 0;
         stopped = null;
+        advancedNanos = thread.nanoTime();
+        stalled = false;
+        originated = Optional.empty();
+        errant = false;
+    }
+
+    /** The engine was told to follow while {@code state} described it. Any later transaction of its own is errant. */
+    void follows(EngineState state) {
+        follows();
+        originated = Optional.of(state.originated().map(Gtid::text).orElse(""));
+    }
+
+    /** The applier was restarted with other settings. */
+    void restarted() {
+        followed++;
+        idleLooks = 0;
+        stopped = null;
+    }
+
+    boolean stalled() {
+        return stalled;
+    }
+
+    /** Tells whether a client has written to this following engine. */
+    boolean errant() {
+        return errant;
     }
 
     /**
@@ -106,7 +141,14 @@ final class EngineWatch {
                         log.debug("the engine did not say how it is: {}", String.valueOf(failure));
                     } else {
                         unanswered = false;
+                        stalled = false;
                         if (following) {
+                            if (seen.progress().seq() != progress.seq()
+                                    || seen.progress().seq()
+                                            >= archive.committed().seq()) {
+                                advancedNanos = thread.nanoTime();
+                            }
+                            stalled = thread.nanoTime() - advancedNanos >= STALL.toNanos();
                             progress = seen.progress();
                             judge(seen.state(), wake);
                         }
@@ -116,6 +158,13 @@ final class EngineWatch {
     }
 
     private void judge(EngineState state, Runnable wake) {
+        String own = state.originated().map(Gtid::text).orElse("");
+        if (originated.isPresent() && !own.isEmpty() && !own.equals(originated.get())) {
+            errant = true;
+            stopped = "a client wrote " + own + " directly to this follower's engine";
+            wake.run();
+            return;
+        }
         if (state.following()) {
             idleLooks = 0;
             return;

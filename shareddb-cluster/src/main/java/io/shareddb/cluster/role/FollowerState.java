@@ -102,6 +102,16 @@ final class FollowerState {
         return watch.silent(role.settings().silence());
     }
 
+    /** Tells whether the applier has work, but has finished none for a long time. */
+    boolean stalled() {
+        return compared && watch.stalled();
+    }
+
+    String stall() {
+        return "the applier has not finished transaction " + (watch.progress().seq() + 1) + " within "
+                + EngineWatch.STALL.toSeconds() + " s: it is long, or a session on this engine holds a lock";
+    }
+
     /** That, in words. */
     String silence() {
         return "the engine has not answered for " + role.settings().silence().toMillis() + "ms";
@@ -145,7 +155,7 @@ final class FollowerState {
             } catch (RuntimeException e) { // it is seen to have stopped, and follows again
                 log.warn("{}: the applier cannot be changed: {}", role.parts().own(), e.toString());
             }
-            watch.follows();
+            watch.restarted();
         });
     }
 
@@ -221,7 +231,7 @@ final class FollowerState {
         compared = true;
         pace.restart();
         role.trouble().isOver();
-        watch.follows();
+        watch.follows(state);
         role.runner().worked();
         checks.succeeded();
         log.info("{} follows from {}", role.parts().own(), follow.from().text());
@@ -284,6 +294,13 @@ final class FollowerState {
     /** Again, then in a fresh process, then from a copy. */
     void again() {
         String why = watch.stopped();
+        if (watch.errant()) { // its commit waits for ever and keeps its locks; a restart rolls it back
+            log.warn("{}: {}, so the engine is restarted", role.parts().own(), why);
+            compared = false;
+            watch.follows();
+            role.runner().kill();
+            return;
+        }
         long seq = watch.progress().seq();
         int times = applierStops.count(seq);
         String reason = "the applier stopped at " + describe(role.parts().archive(), seq + 1) + ": " + why;

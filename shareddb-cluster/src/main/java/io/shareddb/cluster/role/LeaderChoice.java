@@ -96,7 +96,7 @@ final class LeaderChoice {
         return switch (peer.lastKnown().state()) {
             case FOLLOWING, LEADING -> full ? 1 : 0;
             case STARTING -> 1;
-            case RESEEDING, DRAINING, STOPPED, FAILED -> 2;
+            case STALLED, RESEEDING, DRAINING, STOPPED, FAILED -> 2;
         };
     }
 }

@@ -66,7 +66,7 @@ final class LeaderState {
      * at once
      */
     boolean begin(RoleInputs.Snapshot now) {
-        Optional<String> yields = handOver.yields(now);
+        Optional<String> yields = handOver.yields(now).or(() -> Optional.ofNullable(reasonToYield()));
         if (yields.isPresent()) {
             handOver.giveAway(now, yields.get());
             return false;
@@ -185,9 +185,22 @@ final class LeaderState {
         return current.done() ? null : reasonNotToGoOn(current);
     }
 
+    /** Returns why a node with a working applier should lead instead, or null. */
+    private @Nullable String reasonToYield() {
+        return following.stalled()
+                        && handOver.candidates().stream()
+                                .anyMatch(other -> LeaderChoice.isReady(
+                                        other, role.parts().peers().get()))
+                ? following.stall()
+                : null;
+    }
+
     private @Nullable String reasonNotToGoOn(Promotion current) {
         if (following.stopped() != null && !current.stoppedFollowing()) {
             return "the applier stopped: " + following.stopped();
+        }
+        if (!current.stoppedFollowing() && reasonToYield() != null) {
+            return reasonToYield();
         }
         RoleSettings settings = role.settings();
         long index = role.parts().archive().committed().logIndex();

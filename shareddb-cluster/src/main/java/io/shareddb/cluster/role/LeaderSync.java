@@ -27,11 +27,17 @@ import org.slf4j.LoggerFactory;
 final class LeaderSync {
     private static final Logger log = LoggerFactory.getLogger(LeaderSync.class);
 
+    /** Each return to syncing costs a sync of all files, so an unsteady follower must not cause many. */
+    private static final Duration STAYS_SYNCED = Duration.ofSeconds(10);
+
     private final RoleParts parts;
     private final RolePlan plan;
-    private boolean decided;
+    private final RoleExecutor thread;
+    private boolean relaxed; // the engine leads without syncing
+    private long relaxNotBeforeNanos;
 
-    LeaderSync(RoleParts parts, RolePlan plan) {
+    LeaderSync(RoleParts parts, RolePlan plan, RoleExecutor thread) {
+        this.thread = thread;
         this.parts = parts;
         this.plan = plan;
     }
@@ -49,24 +55,40 @@ final class LeaderSync {
 
     /** The engine leads from now on, and syncs each commit. */
     void restart() {
-        decided = !parts.engine().managed() || parts.boot().isEmpty();
+        relaxed = false;
+        relaxNotBeforeNanos = thread.nanoTime();
     }
 
     /**
-     * Stops syncing once that is safe. Cheap; every now and then while leading.
+     * Stops syncing when that is safe, and resumes when it is not. Called at each poll while leading.
      *
      * @param leading since when this node leads
      */
     void look(Engine engine, Duration leading) {
-        if (decided || !othersAreSynced(leading)) {
+        if (!parts.engine().managed() || parts.boot().isEmpty()) {
             return;
         }
-        decided = true;
-        plan.leadUnsynced(parts.boot());
         try {
-            engine.syncCommits(false);
+            boolean safe = othersAreSynced(leading);
+            if (relaxed && !safe) {
+                resume(engine);
+            } else if (!relaxed && safe && thread.nanoTime() - relaxNotBeforeNanos >= 0) {
+                plan.leadUnsynced(parts.boot());
+                relaxed = true;
+                engine.syncCommits(false);
+            }
         } catch (EngineException e) {
-            log.warn("the engine goes on syncing each commit: {}", e.toString());
+            log.warn("cannot change whether the engine syncs each commit: {}", e.toString());
+        }
+    }
+
+    /** Makes the leading engine sync each commit again, and syncs what it has written. Blocks while the disk works. */
+    void resume(Engine engine) {
+        relaxNotBeforeNanos = thread.nanoTime() + STAYS_SYNCED.toNanos();
+        if (relaxed) {
+            engine.syncCommits(true);
+            makeUp();
+            relaxed = false;
         }
     }
 

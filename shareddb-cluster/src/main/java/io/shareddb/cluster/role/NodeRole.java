@@ -76,7 +76,7 @@ public final class NodeRole implements Role {
         Adoption adoption = new Adoption(parts.own(), parts.adopted(), parts.archive());
         CommitHorizonCheck settlement =
                 new CommitHorizonCheck(parts.own(), parts.log(), parts.archive(), parts.peers(), thread, this::wake);
-        this.sync = new LeaderSync(parts, plan);
+        this.sync = new LeaderSync(parts, plan, thread);
         this.variables = new VariableSharing(thread);
         this.handOver = new LeadershipTransfer(parts, settings, thread, runner, adoption, this::wake, this::publish);
         this.rebuild = new Rebuild(role, plan, settlement);
@@ -317,6 +317,10 @@ public final class NodeRole implements Role {
             handOver.giveAway(now, "the engine is to be rebuilt");
             return rebuildWhenLogRuns(now);
         }
+        Optional<String> distrusted = parts.engine().distrusted();
+        if (distrusted.isPresent()) {
+            return logStarted && rebuild.resolveDistrust(distrusted.get(), now.leads());
+        }
         if (!following.compared()) {
             return logStarted && following.begin(now);
         }
@@ -356,6 +360,7 @@ public final class NodeRole implements Role {
         if (runner.ready() && !rebuild.due()) {
             following.look(following.compared() && !leading.stoppedFollowing(), this::engineAnswered);
             if (following.silent()
+                    || following.stalled()
                     || !description.upToDate()
                     || !following.compared()) { // what it waits for may have come true
                 wake();
@@ -376,6 +381,17 @@ public final class NodeRole implements Role {
         } else if (following.compared() && runner.ready() && !rebuild.due()) {
             following.keepUp();
         }
+    }
+
+    @Override
+    public CompletionStage<Void> prepareRemoval() {
+        return CompletableFuture.runAsync(
+                () -> {
+                    if (runner.ready() && leading.isOpen()) {
+                        sync.resume(runner.engine());
+                    }
+                },
+                thread::execute);
     }
 
     @Override

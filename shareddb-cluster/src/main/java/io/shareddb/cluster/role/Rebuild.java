@@ -1,12 +1,15 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.repair.Reseed;
+import io.shareddb.cluster.repair.ReseedException;
 import io.shareddb.replication.engine.DivergedException;
 import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.IncompleteCopyException;
 import io.shareddb.replication.snapshot.FileCopies;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,11 +22,15 @@ import org.slf4j.LoggerFactory;
 final class Rebuild {
     private static final Logger log = LoggerFactory.getLogger(Rebuild.class);
 
+    /** How long a leader with distrusted data waits for a node that can give it a copy. */
+    private static final Duration WAIT_FOR_DONOR = Duration.ofSeconds(15);
+
     private final RoleContext role;
     private final RolePlan plan;
     private final CommitHorizonCheck settlement;
     private final BackOff tries;
     private long stoppedAt = -1;
+    private OptionalLong distrustedLeadingSince = OptionalLong.empty();
     private Replay replay = Replay.FIRST;
 
     /** When a replay of the history into an empty engine is tried, beside a copy. */
@@ -102,7 +109,43 @@ final class Rebuild {
     }
 
     /**
-     * Begins when everything that the engine wrote is decided, and not too soon after a failed try.
+     * Decides about data that a loss of power may have damaged. It is rebuilt from a copy or from the log if possible.
+     * If no node has better data, the elected leader keeps its own, and the other nodes then copy it.
+     *
+     * @return whether a decision was made
+     */
+    boolean resolveDistrust(String reason, boolean leads) {
+        role.trouble().is(reason + "; waits for a node that can give a copy");
+        if (!leads) {
+            distrustedLeadingSince = OptionalLong.empty();
+        }
+        if (!settlement.settled(leads)) {
+            return false;
+        }
+        boolean alone = role.parts().log().state().voters().size() == 1;
+        // No follower has ever applied a lone node's log, so that node does not give up its only copy for a replay.
+        if (role.parts().reseed().possible() || (!alone && canReplay(true))) {
+            request(reason);
+            return true;
+        }
+        long now = role.thread().nanoTime();
+        if (leads && distrustedLeadingSince.isEmpty()) {
+            distrustedLeadingSince = OptionalLong.of(now);
+        }
+
+        if (!leads || (!alone && now - distrustedLeadingSince.getAsLong() < WAIT_FOR_DONOR.toNanos())) {
+            return false;
+        }
+        log.error(
+                "{} keeps its data, because no node has a better copy: {}."
+                        + " Recent changes of that object may be lost; a restore from a backup repairs it",
+                role.parts().own(),
+                reason);
+        role.parts().engine().trust();
+        return true;
+    }
+
+    /** Begins when everything that the engine wrote is decided, and not too soon after a failed try.
      *
      * @param leads this node leads
      */
@@ -140,10 +183,13 @@ final class Rebuild {
             throws InterruptedException {
         EngineRunner runner = role.runner();
         if (replays) {
-            return runner.wipeAndStart();
+            Engine empty = runner.wipeAndStart();
+            role.parts().engine().trust();
+            return empty;
         }
         Loaded loaded = new Loaded(runner, running, files);
         role.parts().reseed().load(loaded, minSeq, this::progress);
+        role.parts().engine().trust();
         return loaded.engine();
     }
 
@@ -211,7 +257,12 @@ final class Rebuild {
         } else {
             tries.failed();
             role.trouble().is(failure.getMessage() + (stoppedAt < 0 ? "" : "; it needs one because " + plan.reseed()));
-            log.warn("{} could not be rebuilt (failures={})", role.parts().own(), tries.failures(), failure);
+            log.warn(
+                    "{} could not be rebuilt (failures={}): {}",
+                    role.parts().own(),
+                    tries.failures(),
+                    failure.getMessage(),
+                    ReseedException.unlessExpected(failure));
         }
     }
 }

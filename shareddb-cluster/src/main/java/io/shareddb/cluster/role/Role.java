@@ -53,6 +53,11 @@ public interface Role extends AutoCloseable {
         return CompletableFuture.completedFuture(null);
     }
 
+    /** Completes when this node, which leads, no longer relies on other nodes' engines to survive a loss of power. */
+    default CompletionStage<Void> prepareRemoval() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /** Leaves leadership to others as long as there are any, until this is taken back or the process ends. */
     void drain(boolean on);
 

@@ -14,6 +14,7 @@ final class RoleDescription {
     private final Rebuild rebuild;
     private final LeaderSync sync;
     private boolean silent; // as described last
+    private boolean stalled; // likewise
 
     RoleDescription(
             RoleContext role,
@@ -35,6 +36,7 @@ final class RoleDescription {
         Promotion current = leading.takeover();
         boolean leads = current != null && current.done();
         silent = following.silent();
+        stalled = following.stalled();
         boolean serves = role.runner().ready()
                 && following.compared()
                 && !following.ahead()
@@ -60,7 +62,7 @@ final class RoleDescription {
 
     /** Whether what was said of the engine's silence is still so. */
     boolean upToDate() {
-        return silent == following.silent();
+        return silent == following.silent() && stalled == following.stalled();
     }
 
     private NodeState state(RoleInputs.Snapshot now, boolean leads) {
@@ -80,7 +82,7 @@ final class RoleDescription {
             return NodeState.STARTING;
         }
         if (following.compared() && !following.ahead() && role.runner().ready() && !sync.pending() && !silent) {
-            return now.draining() ? NodeState.DRAINING : NodeState.FOLLOWING;
+            return now.draining() ? NodeState.DRAINING : stalled ? NodeState.STALLED : NodeState.FOLLOWING;
         }
         int patience = role.settings().patience();
         boolean needsHelp = role.runner().failures() >= patience || following.failures() >= patience;
@@ -104,6 +106,7 @@ final class RoleDescription {
                 yield silent ? following.silence() : trouble.exists() ? trouble.text() : engineTrouble;
             }
             case FOLLOWING -> current == null ? "" : "is taking over: " + current.next();
+            case STALLED -> following.stall();
             case LEADING -> now.draining() ? "is drained, but no other node can lead" : "";
             case DRAINING -> now.stopping() ? "stops" : "is drained: leaves leadership to others";
             case STOPPED -> "";

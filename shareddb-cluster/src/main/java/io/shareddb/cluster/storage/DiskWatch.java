@@ -91,7 +91,8 @@ final class DiskWatch {
                         !before.takesWrites()
                                 ? "writes go on"
                                 : "below " + limits.refuseBytes() / MEGABYTE + " MB writes are refused");
-            case REFUSE -> log.error("the disk of {} {}: no more writes until there is room", node, trouble());
+            case REFUSE ->
+                log.error("the disk of {} {}: this node does not write until there is room", node, trouble());
             case FAILED -> log.error("the disk of {} {}; if that stays so, give the node another one", node, trouble());
         }
     }

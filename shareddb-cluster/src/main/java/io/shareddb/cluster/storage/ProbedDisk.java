@@ -30,6 +30,7 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
 
     private final Path directory;
     private final Path file;
+    private final Runnable check;
     private final ScheduledExecutorService prober;
     private volatile @Nullable FileStore store; // to find it takes far longer than to ask it
     private volatile long sinceNanos; // of the write under way
@@ -42,8 +43,10 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
      * @param directory exists
      * @param file in {@code directory}, for this alone
      * @param thread name
+     * @param check runs on that thread before each write, and may wait for the disk
      */
-    public ProbedDisk(Path directory, Path file, String thread) {
+    public ProbedDisk(Path directory, Path file, String thread, Runnable check) {
+        this.check = check;
         this.directory = directory;
         this.file = file;
         this.prober = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -57,6 +60,7 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
     private void probe() {
         sinceNanos = System.nanoTime();
         writing = true;
+        check.run();
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             byte[] line = (Instant.now() + System.lineSeparator()).getBytes(StandardCharsets.US_ASCII);
             channel.write(ByteBuffer.wrap(line), 0);

@@ -146,4 +146,20 @@ class LeaderSyncTest {
         node.awaitFollowing();
         assertThat(node.engine.calls).doesNotContain("wipe");
     }
+
+    @Test
+    void leaderSyncsAgainWhenItBecomesTheOnlyVoter() {
+        leadUnsynced();
+        node.log.voters = List.of(RoleFixture.OWN);
+        node.thread.pass(Duration.ofSeconds(1));
+        assertThat(node.engine.calls).containsSubsequence("syncCommits false", "syncCommits true", "sync");
+    }
+
+    @Test
+    void leaderSyncsBeforeAMemberIsRemoved() {
+        leadUnsynced();
+        var prepared = node.role.prepareRemoval().toCompletableFuture();
+        assertThat(node.thread.passUntil(prepared::isDone, RoleFixture.LONG)).isTrue();
+        assertThat(node.engine.calls).endsWith("syncCommits true", "sync");
+    }
 }

@@ -92,6 +92,9 @@ class NodeRoleTest {
         node.elect(5);
         assertThat(node.thread.passUntil(() -> !node.log.transfers.isEmpty(), Duration.ofSeconds(40)))
                 .isTrue();
+        assertThat(node.thread.passUntil(() -> node.role.view().state() == NodeState.STALLED, Duration.ofSeconds(20)))
+                .isTrue();
+        node.engine.applied = "0-1-2";
         node.awaitFollowing();
     }
 

@@ -22,7 +22,7 @@ class ProbedDiskTest {
     void tellsOfAFileThatCannotBeWrittenUntilItCan() throws Exception {
         Path file = directory.resolve("probe");
         Files.createDirectory(file);
-        try (ProbedDisk disk = new ProbedDisk(directory, file, "disk")) {
+        try (ProbedDisk disk = new ProbedDisk(directory, file, "disk", () -> {})) {
             awaitFailure(disk, true);
             assertThat(disk.look().failure())
                     .hasValueSatisfying(why -> assertThat(why).contains("probe"));
@@ -43,7 +43,7 @@ class ProbedDiskTest {
 
     @Test
     void aDirectoryThatIsThereFailsNot() throws Exception {
-        try (ProbedDisk disk = new ProbedDisk(directory, directory.resolve("probe"), "disk")) {
+        try (ProbedDisk disk = new ProbedDisk(directory, directory.resolve("probe"), "disk", () -> {})) {
             assertThat(disk.look().failure()).isEqualTo(Optional.empty());
         }
     }

@@ -73,6 +73,17 @@ public interface EngineProcess extends AutoCloseable {
      */
     void sync();
 
+    /** Returns why the last {@link #start} found that a loss of power may have damaged the data. Does not block. */
+    default Optional<String> distrusted() {
+        return Optional.empty();
+    }
+
+    /** Accepts the present data, and makes it durable. Blocks for as long as the disk takes. */
+    default void trust() {}
+
+    /** Kills a managed engine whose data directory was deleted under it. Blocks for as long as the disk takes. */
+    default void killIfDataIsDeleted() {}
+
     /** Whether its files may grow: without room an engine fails on the best data. Cheap. */
     default boolean hasRoom() {
         return true;

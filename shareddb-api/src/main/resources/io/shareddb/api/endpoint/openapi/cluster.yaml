@@ -187,7 +187,7 @@ components:
         memberId: {type: string, description: Another one whenever it has lost its data.}
         name: {type: string}
         role: {type: string, enum: [leader, follower, witness, none]}
-        state: {type: string, enum: [STARTING, FOLLOWING, LEADING, RESEEDING, DRAINING, STOPPED, FAILED, UNREACHABLE]}
+        state: {type: string, enum: [STARTING, FOLLOWING, STALLED, LEADING, RESEEDING, DRAINING, STOPPED, FAILED, UNREACHABLE]}
         reason: {type: string, description: Empty when there is nothing to say.}
         kind: {type: string, enum: [full, replica, witness]}
         votes: {type: [boolean, "null"]}

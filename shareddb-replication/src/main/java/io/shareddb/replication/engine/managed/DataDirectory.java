@@ -3,6 +3,7 @@ package io.shareddb.replication.engine.managed;
 import io.shareddb.replication.engine.BrokenEngineException;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineVersion;
+import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.folder.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,19 +59,30 @@ final class DataDirectory {
         return Files.exists(path.resolve(READY));
     }
 
+    /** Tells whether the files are certainly gone. A failing disk does not count. */
+    boolean isDeleted() {
+        return Files.notExists(path.resolve(READY));
+    }
+
     void markAccountsMade() throws IOException {
-        Path marker = path.resolve(READY);
-        Files.writeString(marker, "");
-        Folders.force(marker);
-        Folders.force(path);
+        DurableFiles.write(path.resolve(READY), "");
     }
 
     /** Makes {@code other}, with the same accounts in it, the data; whole or not at all. */
     void replaceBy(Path other) throws IOException {
-        Files.writeString(other.resolve(READY), "");
-        Folders.force(other.resolve(READY));
-        Folders.force(other);
+        DurableFiles.write(other.resolve(READY), "");
         Folders.replace(path, other);
+    }
+
+    /** Deletes a replica's files, which engines do not sync. The operator sets up replication after each start. */
+    void deleteReplicaFiles() throws IOException {
+        try (var files = Files.newDirectoryStream(path, "{master.info,multi-master.info,relay-log.info,relay.*}")) {
+            for (Path file : files) {
+                if (Files.isRegularFile(file)) {
+                    Files.delete(file);
+                }
+            }
+        }
     }
 
     void sync() throws IOException {

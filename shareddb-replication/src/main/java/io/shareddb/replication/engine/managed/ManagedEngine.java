@@ -44,6 +44,7 @@ import org.slf4j.LoggerFactory;
  * incoming/     a copy that is being received
  * outgoing/     a copy that is being given
  * tmp/          its temporary tables
+ * engine.boot   the id of the boot in which it runs
  * engine.lock   held while an operator manages this folder
  * </pre>
  * The process survives its operator's death; the next operator ends it before it starts its own. Thread-safe: starting,
@@ -63,6 +64,9 @@ public final class ManagedEngine implements EngineProcess {
     private final EngineProgram program;
     private final EngineFamily family;
     private final EngineCopies copies;
+    private final PowerLossCheck powerLoss; // guarded by this
+    private volatile Optional<String> distrusted = Optional.empty();
+    private volatile @Nullable Process answered; // the last process that completed its start
     private volatile Supplier<EnginePosition> committed;
 
     private volatile @Nullable Process process;
@@ -78,6 +82,7 @@ public final class ManagedEngine implements EngineProcess {
         this.family = program.family();
         this.committed = () -> family.position("");
         this.data = new DataDirectory(config.directory().resolve("data"), config.cache(), config.binaries());
+        this.powerLoss = new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.id());
         this.copies = new EngineCopies(
                 config.directory(),
                 data.path(),
@@ -109,6 +114,8 @@ public final class ManagedEngine implements EngineProcess {
         requireFreePort();
         boolean anew = EngineFiles.checked("cannot make an engine's data in " + data.path(), data::ensure);
         boolean accounts = !data.accountsMade();
+        distrusted = EngineFiles.checked("cannot examine " + data.path(), powerLoss::beforeStart);
+        EngineFiles.run("cannot delete the relay log in " + data.path(), data::deleteReplicaFiles);
         if (!anew) {
             EngineFiles.run("cannot cut the binlog in " + data.path(), () -> {
                 program.cutTail(data.path(), committed);
@@ -123,6 +130,7 @@ public final class ManagedEngine implements EngineProcess {
                 });
             }
             guardOperator();
+            answered = process;
         } catch (EngineException | InterruptedException e) {
             kill();
             throw e;
@@ -278,15 +286,48 @@ public final class ManagedEngine implements EngineProcess {
     public synchronized void stop(Duration grace) {
         Process running = process;
         closeConnections();
-        if (running == null || !running.isAlive()) {
+        if (running == null) {
             return;
         }
-        running.destroy();
-        if (!awaitEnd(running, grace)) {
-            log.warn("engine did not stop in time, killing it: pid={} graceMillis={}", running.pid(), grace.toMillis());
-            kill();
+        if (running.isAlive()) { // a shutdown of the machine may have signalled it first
+            running.destroy();
+            if (!awaitEnd(running, grace)) {
+                log.warn(
+                        "engine did not stop in time, killing it: pid={} graceMillis={}",
+                        running.pid(),
+                        grace.toMillis());
+                kill();
+            }
+            deletePidFile();
         }
-        deletePidFile();
+        if (distrusted.isEmpty()) {
+            try {
+                powerLoss.afterStop();
+            } catch (IOException e) {
+                log.warn("the engine's files are not synced, and are examined after the next boot: {}", e.toString());
+            }
+        }
+    }
+
+    @Override
+    public Optional<String> distrusted() {
+        return distrusted;
+    }
+
+    @Override
+    public synchronized void trust() {
+        sync();
+        EngineFiles.run("cannot write to " + config.directory(), powerLoss::trust);
+        distrusted = Optional.empty();
+    }
+
+    @Override
+    public void killIfDataIsDeleted() {
+        Process running = answered;
+        if (running != null && running.isAlive() && data.isDeleted() && running.isAlive()) {
+            log.warn("{} was deleted, so its engine is killed: pid={}", data.path(), running.pid());
+            running.destroyForcibly();
+        }
     }
 
     private void deletePidFile() {

@@ -183,6 +183,7 @@ export function Status({ level, detail, children }) {
 const NODE_STATES = {
   LEADING: ['Leader', 'accent'],
   FOLLOWING: ['Follower', 'neutral'],
+  STALLED: ['Stalled', 'error'],
   STARTING: ['Starting', 'warn'],
   RESEEDING: ['Reseeding', 'warn'],
   DRAINING: ['Drained', 'warn'],

@@ -1,0 +1,99 @@
+package io.shareddb.replication.engine.managed;
+
+import io.shareddb.replication.folder.DurableFiles;
+import io.shareddb.replication.folder.Folders;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the files of an engine that a loss of power may have damaged. InnoDB recovers its own files, but engines sync
+ * neither {@code db.opt} nor tables without transactions. Not thread-safe.
+ *
+ * <p>A marker holds the id of the boot in which the engine runs, and a graceful stop deletes it. A marker of another
+ * boot therefore means that the machine went down under the engine.
+ */
+final class PowerLossCheck {
+    private static final Set<String> SYSTEM_DATABASES = Set.of("mysql", "sys", "performance_schema");
+    private static final Pattern DEFINITION = Pattern.compile("db\\.opt|.*\\.(frm|TRG|TRN|par)");
+    private static final Pattern UNSYNCED_ROWS = Pattern.compile(".*\\.(MYD|MAD|CSV|ARZ)");
+
+    private final Path marker;
+    private final Path data;
+    private final String boot;
+
+    PowerLossCheck(Path marker, Path data, String boot) {
+        this.marker = marker;
+        this.data = data;
+        this.boot = boot;
+    }
+
+    /** Returns why the data cannot be trusted. The answer stays the same across starts until {@link #trust}. */
+    Optional<String> beforeStart() throws IOException {
+        boolean powerLost = Files.exists(marker) && !Files.readString(marker).equals(boot);
+        Optional<String> damage = powerLost ? findDamage() : Optional.empty();
+        if (damage.isEmpty()) {
+            trust();
+        }
+        return damage.map(found -> "the machine lost power, and " + found);
+    }
+
+    /** Notes that the present data is valid in this boot. */
+    void trust() throws IOException {
+        DurableFiles.write(marker, boot);
+    }
+
+    /** Makes the files of the stopped engine durable, so that the machine may be restarted. */
+    void afterStop() throws IOException {
+        Folders.writeThrough(data);
+        Files.deleteIfExists(marker);
+        Folders.force(marker.resolveSibling(""));
+    }
+
+    private Optional<String> findDamage() throws IOException {
+        try (DirectoryStream<Path> databases = Files.newDirectoryStream(data, Files::isDirectory)) {
+            for (Path database : databases) {
+                Optional<String> damage =
+                        SYSTEM_DATABASES.contains(database.getFileName().toString())
+                                ? Optional.empty()
+                                : findDamage(database);
+                if (damage.isPresent()) {
+                    return damage;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> findDamage(Path database) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(database)) {
+            for (Path file : files) {
+                String name = file.getFileName().toString();
+                if (UNSYNCED_ROWS.matcher(name).matches()) {
+                    return Optional.of("the engine does not sync " + data.relativize(file));
+                }
+                if (DEFINITION.matcher(name).matches() && isBlank(file)) {
+                    return Optional.of(data.relativize(file) + " has lost its content");
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A file whose content never reached the disk is empty on ext4, and may consist of zeros on XFS. */
+    private static boolean isBlank(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            for (byte octet : in.readNBytes(Long.BYTES)) {
+                if (octet != 0) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+}

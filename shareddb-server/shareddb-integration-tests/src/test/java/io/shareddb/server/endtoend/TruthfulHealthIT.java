@@ -1,0 +1,53 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.junit.internal.Trees;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A node that cannot do its job says so, and recovers without an administrator where it can. */
+@OnFaultCluster
+class TruthfulHealthIT {
+    private final TestCluster cluster;
+    private final String table;
+
+    TruthfulHealthIT(TestCluster cluster, TestDatabase database) throws SQLException {
+        this.cluster = cluster;
+        this.table = database.name() + ".t";
+        cluster.leader().execute("CREATE TABLE " + table + " (id INT PRIMARY KEY)");
+        cluster.awaitHealthy();
+    }
+
+    @Test
+    void followerWithABlockedApplierIsNotReady() throws Exception {
+        TestNode follower = cluster.follower();
+        try (Connection direct = follower.connectEngine();
+                Statement statement = direct.createStatement()) {
+            statement.execute("LOCK TABLES " + table + " READ");
+            cluster.leader().execute("INSERT INTO " + table + " VALUES (1)");
+            follower.await("is stalled", status -> status.path("state").asText().equals("STALLED"));
+            assertThat(follower.reason()).contains("applier");
+            assertThat(follower.isReady()).isFalse();
+        }
+        cluster.awaitHealthy();
+    }
+
+    @Test
+    void leaderWhoseEngineFilesAreDeletedRebuildsItsEngine() throws Exception {
+        TestNode leader = cluster.leader();
+        leader.execute("INSERT INTO " + table + " VALUES (1)");
+        long engine = leader.enginePid();
+        Trees.delete(leader.layout().data());
+        Poll.until("the engine is replaced", Duration.ofMinutes(1), () -> leader.enginePid() != engine);
+        cluster.awaitHealthy();
+        cluster.leader().execute("INSERT INTO " + table + " VALUES (2)");
+    }
+}
