@@ -37,6 +37,9 @@ enum FaultKind {
     RESTORE("a database is rolled back; mostly, a process of a node is killed meanwhile"),
     FILL_DISK("all that is left of a node's disk is taken by somebody else, and given back later"),
     FAIL_DISK("a node's disk answers with errors to all that reads or writes it; later the node gets an empty one"),
+    CUT_POWER("a node loses all writes that were not synced, and boots again"),
+    CUT_POWER_OF_MAJORITY("a majority loses power at the same instant"),
+    CUT_POWER_OF_ALL("all nodes lose power at the same instant"),
     JUMP_CLOCK("a node's clock goes wrong by up to two days, forth or back, and right again later");
 
     private final String meaning;
@@ -56,7 +59,7 @@ enum FaultKind {
 
     /** Whether more than half of the nodes live and reach each other all the time, so that writes must go on soon. */
     boolean leavesMajority() {
-        return this != KILL_MAJORITY && this != KILL_ALL;
+        return this != KILL_MAJORITY && this != KILL_ALL && this != CUT_POWER_OF_MAJORITY && this != CUT_POWER_OF_ALL;
     }
 
     /** Whether it can only be done to a node that follows. */
@@ -70,7 +73,11 @@ enum FaultKind {
 
     /** Whether each node needs a file system of its own for it. */
     boolean needsDisk() {
-        return this == FILL_DISK || this == FAIL_DISK;
+        return this == FILL_DISK
+                || this == FAIL_DISK
+                || this == CUT_POWER
+                || this == CUT_POWER_OF_MAJORITY
+                || this == CUT_POWER_OF_ALL;
     }
 
     /** Whether what it does to two nodes at once takes more than a majority can make good. */

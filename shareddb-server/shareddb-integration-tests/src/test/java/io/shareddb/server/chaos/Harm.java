@@ -19,6 +19,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -148,6 +149,9 @@ final class Harm {
                 disk.fail();
                 return () -> replace(node, disk);
             }
+            case CUT_POWER -> cutPower(node, 1);
+            case CUT_POWER_OF_MAJORITY -> cutPower(node, cluster.nodes().size() / 2 + 1);
+            case CUT_POWER_OF_ALL -> cutPower(node, cluster.nodes().size());
             case JUMP_CLOCK -> {
                 Clock clock = machines.clock(node);
                 clock.set(random.nextInt(-TWO_DAYS, TWO_DAYS));
@@ -191,6 +195,24 @@ final class Harm {
             fatal.close();
             log.info("engines ended by a statement: {}", fatal.endings());
         };
+    }
+
+    /** Freezes the processes first, so that none of them sees an I/O error or writes after the cut. */
+    private void cutPower(int first, int count) throws IOException {
+        List<TestNode> nodes = IntStream.range(first, first + count)
+                .mapToObj(index -> cluster.node(index % cluster.nodes().size()))
+                .toList();
+        nodes.stream()
+                .flatMap(node -> Stream.of(node.operatorPid(), node.enginePid()))
+                .toList()
+                .forEach(pid -> signal(pid, Processes::stop));
+        nodes.forEach(node -> machines.disk(node.index()).cutPower());
+        nodes.forEach(machines::killAllOf);
+        for (TestNode node : nodes) {
+            machines.disk(node.index()).remount();
+            machines.newBootId(node);
+        }
+        nodes.forEach(node -> start(node.index()));
     }
 
     private static void empty(SmallDisk disk) {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Gives each node of a cluster its own network, disk and clock, so that a run can break them. Thread-safe. */
@@ -45,6 +46,7 @@ final class Machines implements AutoCloseable {
                 .toList());
         for (TestNode node : cluster.nodes()) {
             useNetwork(node);
+            newBootId(node);
             if (kinds.stream().anyMatch(FaultKind::needsDisk)) {
                 mountDisk(node);
             }
@@ -69,7 +71,13 @@ final class Machines implements AutoCloseable {
                 // The report's figures should come from the JVM flags of production.
                 .setEnvironment(
                         "_JAVA_OPTIONS",
-                        "-XX:TieredStopAtLevel=4 -Dio.netty.leakDetection.level=simple -Djdk.net.hosts.file=" + hosts);
+                        "-XX:TieredStopAtLevel=4 -Dio.netty.leakDetection.level=simple -Djdk.net.hosts.file=" + hosts
+                                + " -Dshareddb.bootIdFile=" + file(node, "boot"));
+    }
+
+    /** Gives the node's machine the id of a new boot. */
+    void newBootId(TestNode node) throws IOException {
+        Files.writeString(file(node, "boot"), UUID.randomUUID().toString());
     }
 
     private void mountDisk(TestNode node) throws IOException {

@@ -111,6 +111,21 @@ public final class SmallDisk implements AutoCloseable {
         assertThat(Processes.succeed("losetup", "--set-capacity", device)).isTrue();
     }
 
+    /** Discards everything that was not synced, with {@code EXT4_IOC_SHUTDOWN} and its flag {@code NOLOGFLUSH}. */
+    public void cutPower() {
+        String shutDown = "open(D, '<', $ARGV[0]) && ioctl(D, 0x8004587D, $flags = pack('I', 2)) or die $!";
+        assertThat(Processes.succeed("perl", "-e", shutDown, path.toString()))
+                .as("shuts down %s", path)
+                .isTrue();
+    }
+
+    /** Mounts the file system again, as a boot does. No process may use it. */
+    public void remount() {
+        close();
+        assertThat(Processes.succeed("mount", "-o", "loop", image.orElseThrow().toString(), path.toString()))
+                .isTrue();
+    }
+
     private String device() throws IOException {
         try (Stream<String> mounts = Files.lines(Path.of("/proc/mounts"))) {
             return mounts.map(line -> line.split(" "))
