@@ -1,0 +1,170 @@
+package io.shareddb.server.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.shareddb.protocol.binlog.Checksum;
+import io.shareddb.protocol.binlog.FormatDescriptionEvent;
+import io.shareddb.protocol.binlog.GtidSetCodec;
+import io.shareddb.protocol.binlog.MariaDbGtidEvent;
+import io.shareddb.protocol.binlog.MariaDbGtidListEvent;
+import io.shareddb.protocol.binlog.MySqlGtidEvent;
+import io.shareddb.protocol.binlog.QueryEvent;
+import io.shareddb.protocol.binlog.RotateEvent;
+import io.shareddb.protocol.binlog.row.RowsEvent;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.capability.Capabilities;
+import io.shareddb.protocol.command.Command;
+import io.shareddb.protocol.handshake.AuthSwitchRequest;
+import io.shareddb.protocol.handshake.Greeting;
+import io.shareddb.protocol.handshake.LoginPacket;
+import io.shareddb.protocol.packet.ColumnDefinition;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.packet.PrepareOk;
+import io.shareddb.protocol.packet.TextRow;
+import io.shareddb.protocol.wire.Fields;
+import io.shareddb.protocol.wire.MalformedPacketException;
+import io.shareddb.replication.dump.Spool;
+import io.shareddb.replication.dump.SqlScript;
+import io.shareddb.replication.engine.parser.ClientCharset;
+import io.shareddb.replication.history.TransactionDecoder;
+import io.shareddb.server.routing.ReadOnlyRules;
+import io.shareddb.server.routing.SessionReferences;
+import io.shareddb.server.routing.StatementClassifier;
+import io.shareddb.server.routing.StatementDigest;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+
+/** A parser of untrusted input. It may refuse an input with its documented exception, but must not fail otherwise. */
+enum FuzzTarget {
+    /** Input: the kind of packet in 1 byte, the capabilities in 8 bytes, then the payload. */
+    CODEC {
+        @Override
+        void parse(ByteBuf in) {
+            int kind = Fields.readInt1(in);
+            Capabilities capabilities = new Capabilities(Fields.readInt8(in));
+            Object unused =
+                    switch (kind) {
+                        case 0 -> LoginPacket.read(in);
+                        case 1 -> Greeting.read(in);
+                        case 2 -> OkPacket.read(in, capabilities);
+                        case 3 -> ErrPacket.read(in);
+                        case 4 -> ColumnDefinition.read(in, capabilities);
+                        case 5 -> TextRow.read(in);
+                        case 6 -> PrepareOk.read(in);
+                        case 7 -> AuthSwitchRequest.read(in);
+                        default -> Command.read(in, capabilities, StandardCharsets.UTF_8);
+                    };
+        }
+    },
+
+    /** Input: SQL in UTF-8. */
+    LEXER {
+        @Override
+        void parse(ByteBuf in) {
+            String sql = in.toString(StandardCharsets.UTF_8);
+            boolean escapes = sql.length() % 2 == 0;
+            Object unused = List.of(
+                    StatementClassifier.classify(sql, escapes),
+                    ReadOnlyRules.allow(sql, escapes),
+                    StatementDigest.of(sql, escapes),
+                    SessionReferences.withConnectionId(sql, escapes, 7),
+                    SessionReferences.withLockOwners(sql, escapes, Map.of(1L, 7L)),
+                    SessionReferences.withProcessList(sql, escapes, "(x)"),
+                    SessionReferences.kills(sql, escapes),
+                    TransactionDecoder.withoutCredentials(sql));
+        }
+    },
+
+    /** Input: the kind of event in 1 byte, then the event. Rows follow a table map whose length is in 2 bytes. */
+    BINLOG {
+        @Override
+        void parse(ByteBuf in) {
+            Object unused =
+                    switch (Fields.readInt1(in)) {
+                        case 0 -> FormatDescriptionEvent.read(in);
+                        case 1 -> MariaDbGtidEvent.read(in, Checksum.NONE);
+                        case 2 -> MariaDbGtidListEvent.read(in, Checksum.NONE);
+                        case 3 -> MySqlGtidEvent.read(in, Checksum.NONE);
+                        case 4 -> GtidSetCodec.read(in);
+                        case 5 -> QueryEvent.read(in, Checksum.NONE);
+                        case 6 -> RotateEvent.read(in, Checksum.NONE);
+                        default -> {
+                            TableMapEvent table =
+                                    TableMapEvent.read(Fields.readSlice(in, Fields.readInt2(in)), Checksum.NONE);
+                            yield RowsEvent.read(in, Checksum.NONE, table, row -> {});
+                        }
+                    };
+        }
+    },
+
+    /** Input: a script as the {@code mariadb} program reads it. */
+    DUMP {
+        @Override
+        void parse(ByteBuf in) {
+            SqlScript script = new SqlScript(new ByteArrayInputStream(ByteBufUtil.getBytes(in)));
+            script.charset(ClientCharset.of(in.readableBytes() % 2 == 0 ? "utf8mb4" : "sjis"));
+            try (Spool statement = new Spool(Path.of(System.getProperty("java.io.tmpdir")))) {
+                while (script.next(statement)) {
+                    statement.clear();
+                }
+            } catch (IOException refused) {
+                assertThat(refused).message().isNotBlank();
+            }
+        }
+    };
+
+    /** The bound on allocation is generous, because it counts garbage. It detects quadratic and unchecked sizes. */
+    private static final long BYTES_PER_INPUT_BYTE = 4 << 10;
+
+    /** Covers one inflated column, and what Jazzer's hooks allocate. */
+    private static final long FIXED_BYTES = 8 << 20;
+
+    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    abstract void parse(ByteBuf in);
+
+    /** Parses {@code input}, and fails if that allocates more than its length justifies. */
+    void check(byte[] input) {
+        long limit = FIXED_BYTES + BYTES_PER_INPUT_BYTE * input.length;
+        if (allocation(input) > limit) { // the first run may have loaded classes
+            assertThat(allocation(input))
+                    .as("bytes allocated for %d", input.length)
+                    .isLessThanOrEqualTo(limit);
+        }
+    }
+
+    private long allocation(byte[] input) {
+        long before = THREADS.getCurrentThreadAllocatedBytes();
+        try {
+            parse(Unpooled.wrappedBuffer(input));
+        } catch (MalformedPacketException refused) {
+            assertThat(refused).message().isNotBlank();
+        }
+        return THREADS.getCurrentThreadAllocatedBytes() - before;
+    }
+
+    /** Returns the inputs of this target's resource, which has one in hexadecimal on each line that is no comment. */
+    List<byte[]> corpus() throws IOException {
+        try (InputStream in = FuzzTarget.class.getResourceAsStream(name().toLowerCase(Locale.ROOT) + ".hex")) {
+            return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .map(HexFormat.of()::parseHex)
+                    .toList();
+        }
+    }
+}
