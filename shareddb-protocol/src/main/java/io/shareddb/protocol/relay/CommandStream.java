@@ -6,6 +6,8 @@ import static io.shareddb.protocol.wire.Packets.MAX_BODY_BYTES;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.wire.MalformedPacketException;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -145,6 +147,12 @@ public final class CommandStream {
         }
     }
 
+    /** Returns the length of the waiting long command; empty if it has several packets, which hide the length. */
+    public OptionalInt largeBytes() {
+        int length = buffer.bodyLength();
+        return length < MAX_BODY_BYTES ? OptionalInt.of(length) : OptionalInt.empty();
+    }
+
     /** Changes four bytes of the long command before it passes, {@code offset} behind its first. */
     public void setInt(int offset, int value) {
         if (mode == Mode.LARGE_WAITING) {
@@ -217,6 +225,8 @@ public final class CommandStream {
                     case DEFERRED, BUSY, LARGE_WAITING, CLOSED -> false;
                 };
             }
+        } catch (MalformedPacketException e) { // the caller of next may be a handler of another channel
+            broken(ProtocolErrors.malformed(String.valueOf(e.getMessage())));
         } finally {
             running = false;
         }

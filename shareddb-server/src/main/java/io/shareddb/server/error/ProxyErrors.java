@@ -272,6 +272,17 @@ public final class ProxyErrors {
                         + " MB for all sessions (a quarter of the operator's heap); close statements, or raise -Xmx");
     }
 
+    /** Has the number of {@code max_allowed_packet}, but leaves the connection open. */
+    public static ErrPacket statementTooLong(long maxBytes) {
+        return new ErrPacket(
+                1153,
+                "HY000",
+                "Shared DB takes statements of at most " + (maxBytes >> 20)
+                        + " MB on this node (a third of the operator's heap); nothing was executed."
+                        + " Send large values as parameters of a server-side prepared statement,"
+                        + " or give the node more memory");
+    }
+
     public static ErrPacket noDatabase() {
         return new ErrPacket(1046, "3D000", "No database selected");
     }

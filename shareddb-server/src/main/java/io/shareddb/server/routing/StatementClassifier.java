@@ -1,5 +1,6 @@
 package io.shareddb.server.routing;
 
+import io.shareddb.replication.engine.parser.SqlTokens;
 import io.shareddb.replication.engine.parser.TokenIndex;
 import io.shareddb.server.routing.Statement.Kind;
 import io.shareddb.server.routing.Statement.Target;
@@ -46,6 +47,32 @@ public final class StatementClassifier {
             }
         }
         return statement;
+    }
+
+    /**
+     * Classifies a text that is too long for an index of its tokens. The result errs on the side of too much: it pins
+     * the session, and it reports a change of global variables or events wherever the text has the keyword.
+     *
+     * @param multiStatements whether the engine would execute further statements behind the first one
+     */
+    public static Statement classifyLong(CharSequence sql, boolean backslashEscapes, boolean multiStatements) {
+        SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
+        tokens.advance();
+        boolean change = tokens.is("INSERT") || tokens.is("UPDATE") || tokens.is("DELETE") || tokens.is("REPLACE");
+        if (change && !multiStatements && !tokens.sawExecutableComment()) {
+            return Statement.of(Kind.CHANGE, Target.LEADER).leaving(SessionPin.Reason.LONG_STATEMENT);
+        }
+        Set<String> changed = new LinkedHashSet<>();
+        while (tokens.advance() != SqlTokens.Kind.END) {
+            if (tokens.is("GLOBAL") || tokens.is("PERSIST") || tokens.is("PERSIST_ONLY")) {
+                changed.add(Statement.GLOBALS);
+            } else if (tokens.is("EVENT")) {
+                changed.add(Statement.EVENTS);
+            }
+        }
+        return Statement.of(Kind.OTHER, Target.LEADER)
+                .leaving(SessionPin.Reason.LONG_STATEMENT)
+                .about(String.join(",", changed));
     }
 
     /** MySQL's answers do not tell whether a session has that mode, and a hidden statement may be a {@code COMMIT}. */

@@ -1,6 +1,10 @@
 package io.shareddb.server.routing;
 
+import io.shareddb.replication.engine.StatementPolicy;
+import io.shareddb.replication.engine.parser.HintScanner;
+import io.shareddb.replication.engine.parser.SqlTokens;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -10,6 +14,13 @@ public final class TrackerChange {
     private static final Pattern NAME =
             Pattern.compile("session_track_(?:system_variables|gtids)", Pattern.CASE_INSENSITIVE);
 
+    private static final HintScanner HINT = new HintScanner(List.of("session_track_"));
+
+    /** The refusal of a text that changes one of the variables. */
+    public static final StatementPolicy.Refusal REFUSAL = new StatementPolicy.Refusal(
+            "SET session_track_system_variables",
+            "the proxy needs the engine to report each commit's GTID; leave it as it is");
+
     private TrackerChange() {}
 
     /**
@@ -18,23 +29,24 @@ public final class TrackerChange {
      * @param backslashEscapes false when the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
      */
     public static boolean isNamedIn(CharSequence sql, boolean backslashEscapes) {
-        if (!NAME.matcher(sql).find()) {
+        if (!HINT.occursIn(sql)) {
             return false;
         }
-        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
-        boolean prepares = tokens.stream().anyMatch(token -> token.isWord("PREPARE") || token.isWord("IMMEDIATE"));
-        for (int i = 0; i < tokens.size(); i++) {
-            boolean data = !prepares && tokens.get(i).kind() == Token.Kind.STRING && !isAssigned(tokens, i);
-            if (!data && NAME.matcher(tokens.get(i).text()).find()) {
+        Matcher name = NAME.matcher(sql);
+        SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
+        boolean prepares = false;
+        boolean inAnyString = false;
+        boolean inPreviousString = false; // under ANSI_QUOTES a string may be a name
+        while (tokens.advance() != SqlTokens.Kind.END) {
+            boolean named = name.region(tokens.begin(), tokens.mark()).find();
+            if ((named && tokens.kind() != SqlTokens.Kind.STRING)
+                    || (inPreviousString && (tokens.isSymbol('=') || tokens.isSymbol(':')))) {
                 return true;
             }
+            prepares |= tokens.is("PREPARE") || tokens.is("IMMEDIATE");
+            inAnyString |= named;
+            inPreviousString = named;
         }
-        return false;
-    }
-
-    /** Under ANSI_QUOTES a string may be a name. */
-    private static boolean isAssigned(List<Token> tokens, int at) {
-        return at + 1 < tokens.size()
-                && (tokens.get(at + 1).isSymbol("=") || tokens.get(at + 1).isSymbol(":="));
+        return prepares && inAnyString;
     }
 }

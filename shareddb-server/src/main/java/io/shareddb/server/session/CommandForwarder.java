@@ -55,7 +55,7 @@ final class CommandForwarder {
         ByteBuf packet = packetFor(request, backend);
         backend.send(packet, next.stream());
         if (request.large()) {
-            passLarge();
+            session.longStatement().ifPresentOrElse(statement -> statement.sendTo(backend), this::passLarge);
         }
     }
 
@@ -149,8 +149,8 @@ final class CommandForwarder {
         Request request = session.current();
         if (open == null) {
             refusal = null;
-            if (error != null && request != null) {
-                if (request.form() == null) {
+            if (error != null) {
+                if (request != null && request.form() == null) {
                     session.finish();
                 } else {
                     session.reply(error);

@@ -15,7 +15,6 @@ import io.shareddb.protocol.relay.ResponseStream.Form;
 import io.shareddb.protocol.relay.StatementText;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.replication.engine.StatementPolicy;
-import io.shareddb.replication.engine.parser.DefinitionText;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.backend.ConnectionRole;
 import io.shareddb.server.backend.InternalQuery;
@@ -53,7 +52,6 @@ final class CommandHandler implements CommandStream.Sink {
     private static final Statement OPTION_AS_AT_LOGIN =
             AT_LEADER.clearing(SessionPin.of(SessionPin.Reason.PROTOCOL_OPTION));
     private static final Statement FLUSH = Statement.of(Kind.OTHER, Target.LEADER);
-    private static final Statement LONG_PREPARE = AT_LEADER.leaving(SessionPin.Reason.LONG_STATEMENT);
 
     /** {@code REFRESH_REPLICA} and {@code REFRESH_MASTER}. */
     private static final int RESETS_REPLICATION = 64 | 128;
@@ -318,7 +316,7 @@ final class CommandHandler implements CommandStream.Sink {
     }
 
     private Optional<ErrPacket> refuse(String sql) {
-        if (session.replaysRows() && sql.startsWith("BINLOG '")) {
+        if (isReplayOfRows(sql)) {
             return Optional.empty();
         }
         Optional<LocalEngine> engine = session.context().engine().last();
@@ -327,9 +325,7 @@ final class CommandHandler implements CommandStream.Sink {
         }
         boolean backslashEscapes = backslashEscapes();
         if (TrackerChange.isNamedIn(sql, backslashEscapes) && !leavesTrackers(classify(sql))) {
-            return Optional.of(ProxyErrors.refused(new StatementPolicy.Refusal(
-                    "SET session_track_system_variables",
-                    "the proxy needs the engine to report each commit's GTID; leave it as it is")));
+            return Optional.of(ProxyErrors.refused(TrackerChange.REFUSAL));
         }
         return engine.get().family().statements().refuse(sql, backslashEscapes).map(ProxyErrors::refused);
     }
@@ -507,29 +503,7 @@ final class CommandHandler implements CommandStream.Sink {
     public void largeCommand(ByteBuf head) {
         int command = head.getUnsignedByte(head.readerIndex());
         switch (command) {
-            case CommandCode.QUERY, CommandCode.STMT_PREPARE -> {
-                Optional<String> sql = StatementText.of(head, 0, session.capabilities())
-                        .map(session.state().charset()::hideTrailingBytes);
-                Optional<ErrPacket> refusal = sql.isEmpty()
-                        ? Optional.of(ProtocolErrors.malformed("query attributes"))
-                        : refuseLong(sql.get());
-                if (sql.isEmpty() || refusal.isPresent()) {
-                    session.refuseAndClose(refusal.get());
-                    return;
-                }
-                // the end was not seen: it may leave state, and end a transaction if it is more than one statement
-                Statement seen = classify(sql.get());
-                boolean single = !session.capabilities().has(Capability.MULTI_STATEMENTS) && seen.kind() == Kind.CHANGE;
-                Statement statement = Statement.of(single ? Kind.CHANGE : Kind.OTHER, Target.LEADER)
-                        .leaving(SessionPin.Reason.LONG_STATEMENT);
-                if (command == CommandCode.QUERY) {
-                    session.start(new Request(command, statement, "", Form.RESULTS, null, true)
-                            .usingInsertId(InsertIdUse.isNamedIn(sql.get())));
-                } else {
-                    session.start(
-                            new Request(command, LONG_PREPARE, "", Form.PREPARED, null, true).preparing(statement));
-                }
-            }
+            case CommandCode.QUERY, CommandCode.STMT_PREPARE -> longStatement(command, head);
             case CommandCode.STMT_EXECUTE, CommandCode.STMT_BULK_EXECUTE -> {
                 PreparedStatement prepared = session.state().prepared().find(statementId(head, 1));
                 if (prepared == null || prepared.isLongDataLost()) {
@@ -556,26 +530,51 @@ final class CommandHandler implements CommandStream.Sink {
         }
     }
 
-    private Optional<ErrPacket> refuseLong(String head) {
-        if (session.isReadOnly()) {
-            return Optional.of(ProxyErrors.readOnlySession()); // the rest of the text could write
+    private void longStatement(int command, ByteBuf head) {
+        Optional<String> beginning = StatementText.of(head, 0, session.capabilities());
+        if (beginning.isEmpty()) {
+            session.refuseAndClose(ProtocolErrors.malformed("query attributes"));
+            return;
         }
-        boolean open = DefinitionText.mayDefine(head) && DefinitionText.hasOpenAlter(head, backslashEscapes());
-        return open
-                ? Optional.of(ProxyErrors.refused(new StatementPolicy.Refusal(
-                        "this ALTER TABLE in a text of more than 1 MB",
-                        "other nodes might compute other rows; send it as a statement of its own")))
-                : refuse(head);
+        if (command == CommandCode.STMT_PREPARE) {
+            session.state().prepared().forgetLast();
+        }
+        if (session.isReadOnly()) { // its rules need all tokens at once
+            session.forwarder().refuseWhenSent(ProxyErrors.readOnlySession());
+            return;
+        }
+        Optional<StatementPolicy> policy = session.context()
+                .engine()
+                .last()
+                .filter(any -> !isReplayOfRows(beginning.get()))
+                .map(engine -> engine.family().statements());
+        LongStatementCheck check = new LongStatementCheck(
+                policy,
+                session.state().charset(),
+                backslashEscapes(),
+                session.capabilities().has(Capability.MULTI_STATEMENTS)
+                        || session.state().isTiedBy(SessionPin.Reason.PROTOCOL_OPTION));
+        session.receive(new LongStatement(
+                session, command, head.readableBytes() - beginning.get().length(), check));
+    }
+
+    private boolean isReplayOfRows(String sql) {
+        return session.replaysRows() && sql.startsWith("BINLOG '");
     }
 
     @Override
     public void pass(ByteBuf bytes) {
-        session.forwarder().passToBackend(bytes);
+        session.longStatement()
+                .filter(LongStatement::isReceiving)
+                .ifPresentOrElse(statement -> statement.receive(bytes), () -> session.forwarder()
+                        .passToBackend(bytes));
     }
 
     @Override
     public void passed() {
-        session.forwarder().passedToBackend();
+        session.longStatement()
+                .filter(LongStatement::isReceiving)
+                .ifPresentOrElse(LongStatement::received, session.forwarder()::passedToBackend);
     }
 
     @Override

@@ -126,14 +126,16 @@ final class IdleTimeout {
             session.channel().close();
             return;
         }
+        if (holdsMemoryOfOthers(times.slowReader(), nowNanos)) {
+            log.debug("session {} is cut: its client does not send the rest of a command", session.id());
+            session.channel().close();
+            return;
+        }
         if (session.isBusy() || session.login().isEmpty()) {
             return;
         }
         long idleNanos = nowNanos - lastActivityNanos;
-        if (session.memory().blocksOthersLongerThan(times.slowReader(), nowNanos)) {
-            log.debug("session {} is cut: its client does not send the rest of a command", session.id());
-            session.channel().close();
-        } else if (idleNanos > limit(times).toNanos()) {
+        if (idleNanos > limit(times).toNanos()) {
             session.context().metrics().idleCuts.increment();
             log.debug(
                     "session {} was idle for {} ms",
@@ -143,6 +145,14 @@ final class IdleTimeout {
         } else if (idleNanos > restAfter(times, pressed).toNanos()) {
             session.rest();
         }
+    }
+
+    private boolean holdsMemoryOfOthers(Duration limit, long nowNanos) {
+        return session.isBusy()
+                ? session.longStatement()
+                        .filter(statement -> statement.blocksOthersLongerThan(limit, nowNanos))
+                        .isPresent()
+                : session.memory().blocksOthersLongerThan(limit, nowNanos);
     }
 
     /** What the session itself has set, if it has. */

@@ -1,8 +1,10 @@
 package io.shareddb.server.session;
 
 import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.replication.engine.parser.HintScanner;
 import io.shareddb.server.session.state.PreparedStatement;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,8 @@ final class InsertIdUse {
 
     private static final Pattern SEQUENCE_VALUE =
             Pattern.compile("(?i)\\b(?:LASTVAL\\s*[(]|PREVIOUS\\s+VALUE\\s+FOR\\b|CURRVAL\\b)");
+
+    private static final HintScanner HINTS = new HintScanner(List.of("last_insert_id", "identity"));
 
     private InsertIdUse() {}
 
@@ -40,8 +44,8 @@ final class InsertIdUse {
         return sql != null && isNamedIn(new String(sql, StandardCharsets.ISO_8859_1));
     }
 
-    /** Whether {@code sql}, the whole or its beginning, names it. */
-    static boolean isNamedIn(String sql) {
-        return NAMES.matcher(sql).find();
+    /** Tells whether {@code sql} names the last insert id. */
+    static boolean isNamedIn(CharSequence sql) {
+        return HINTS.occursIn(sql) && NAMES.matcher(sql).find();
     }
 }

@@ -89,12 +89,13 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     private SessionState state = new SessionState();
     private @Nullable Dispatcher dispatcher;
     private @Nullable Request current;
+    private @Nullable LongStatement longStatement; // of the current command; released when that ends
     private volatile @Nullable InFlightCommand inFlight; // others look how long it has been there
     private @Nullable CompletableFuture<OkPacket> opening;
     private boolean killed;
     private boolean dumping; // another thread writes the binlog to the client
     private boolean ending;
-    private boolean withholds; // an error, until it is known what its statement has left
+    private boolean withholds; // the end of an answer, until the proxy knows what its statement has left
     private boolean closed;
     private boolean answered; // the last command is, and the next one has not begun
     private int writerRound = -1;
@@ -235,6 +236,29 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     @Nullable
     InFlightCommand inFlight() {
         return inFlight;
+    }
+
+    /** Returns the text of the current command, if that is too long for one buffer. */
+    Optional<LongStatement> longStatement() {
+        return Optional.ofNullable(longStatement);
+    }
+
+    /** Makes {@code statement} the current command, and receives it as soon as it has memory. */
+    void receive(LongStatement statement) {
+        longStatement = statement;
+        statement.resume();
+    }
+
+    private void releaseLongStatement() {
+        if (longStatement != null) {
+            longStatement.release();
+            longStatement = null;
+        }
+    }
+
+    /** Tells whether a backend has received only a part of the current command. */
+    private boolean isPartlySent() {
+        return commands.passing() || (longStatement != null && longStatement.isSending());
     }
 
     /** It has committed on this node's engine. */
@@ -398,6 +422,9 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (channel.isWritable()) {
+            memory.responseDrained();
+        }
         InFlightCommand open = inFlight;
         if (open != null && channel.isWritable() && !open.isHeld()) { // what follows a held OK stays in the engine
             open.backend().channel().config().setAutoRead(true);
@@ -457,6 +484,8 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         }
         state.discard();
         memory.commandEnded(0);
+        memory.responseDrained();
+        releaseLongStatement();
         Request open = current;
         if (open != null) {
             current = null;
@@ -548,7 +577,27 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     // The answer.
 
     void writeToClient(ByteBuf packets) {
+        if (!channel.isWritable()) {
+            flush();
+            pauseIfClientIsSlow();
+        }
         writer.write(packets);
+    }
+
+    /** Stops reading the response while the client does not take it. The bytes that wait count against a budget. */
+    private void pauseIfClientIsSlow() {
+        if (channel.isWritable() || !channel.isActive()) {
+            return;
+        }
+        InFlightCommand open = inFlight;
+        if (open != null) {
+            open.backend().channel().config().setAutoRead(false);
+        }
+        if (!memory.responseStalled()) {
+            context.metrics().slowReaders.increment();
+            log.warn("session {} is closed: responses for slow clients fill a quarter of the operator's heap", id);
+            channel.close();
+        }
     }
 
     void flush() {
@@ -571,7 +620,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         }
         inFlight = null;
         tokens.answered(done);
-        if (commands.passing()) {
+        if (isPartlySent()) {
             close(); // the engine refused a long command before all of it was sent; there is no way back into step
             return;
         }
@@ -580,7 +629,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         if (request != null) {
             release(request);
         }
-        withholds = done.failed();
+        withholds = true;
         new SessionVariableTracker(this, done, this::settled).keep(done);
     }
 
@@ -612,6 +661,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         if (done != null) {
             release(done);
         }
+        releaseLongStatement();
         memory.commandEnded(state.retainedBytes());
         idleness.answered();
         answered = true;
@@ -637,11 +687,12 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     }
 
     /** Continues with a command that waited for memory. Any thread. */
-    private void resumeLater() {
+    void resumeLater() {
         try {
             channel.eventLoop().execute(() -> {
                 idleness.active();
                 commands.resume();
+                longStatement().ifPresent(LongStatement::resume);
                 updateReading();
                 flush();
             });
@@ -774,16 +825,19 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     @Override
     public void readComplete(Backend backend) {
         flush();
-        InFlightCommand open = inFlight;
-        if (open != null && open.backend() == backend && !channel.isWritable() && channel.isActive()) {
-            backend.channel().config().setAutoRead(false);
+        if (!withholds) {
+            pauseIfClientIsSlow();
         }
     }
 
     @Override
     public void writabilityChanged(Backend backend) {
-        if (backend.channel().isWritable() && inFlight != null && commands.passing()) {
-            channel.config().setAutoRead(true);
+        InFlightCommand open = inFlight;
+        if (backend.channel().isWritable() && open != null && open.backend() == backend) {
+            if (commands.passing()) {
+                channel.config().setAutoRead(true);
+            }
+            longStatement().filter(LongStatement::isSending).ifPresent(statement -> statement.sendTo(backend));
         }
         goOn();
     }

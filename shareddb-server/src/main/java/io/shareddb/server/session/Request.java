@@ -209,7 +209,7 @@ final class Request {
         return this;
     }
 
-    /** Its text is not here, and names the session's {@code LAST_INSERT_ID()} in what was looked at of it. */
+    /** Tells whether this is a long statement that names the session's {@code LAST_INSERT_ID()}. */
     boolean usesInsertId() {
         return usesInsertId;
     }

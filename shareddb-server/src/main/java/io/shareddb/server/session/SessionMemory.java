@@ -14,9 +14,10 @@ final class SessionMemory {
 
     private final NodeMemory node;
     private final Runnable granted;
-    private NodeMemory.@Nullable Reservation command;
+    private ByteBudget.@Nullable Reservation command;
     private OptionalLong admittedNanos = OptionalLong.empty();
     private long retainedBytes;
+    private boolean stalled; // the session holds a permit for a stalled response
 
     /** {@code granted} runs on any thread when a command that had to wait may be read. */
     SessionMemory(NodeMemory node, Runnable granted) {
@@ -34,7 +35,7 @@ final class SessionMemory {
             return true;
         }
         if (command == null) {
-            command = node.reserve(bytes, mayHoldLocks, granted);
+            command = node.commands().reserve(bytes, mayHoldLocks, granted);
         }
         if (admittedNanos.isEmpty() && command.isGranted()) {
             admittedNanos = OptionalLong.of(System.nanoTime());
@@ -44,9 +45,10 @@ final class SessionMemory {
 
     /** Tells whether other commands wait while this session has held room for longer than {@code limit}. */
     boolean blocksOthersLongerThan(Duration limit, long nowNanos) {
-        return admittedNanos.isPresent()
+        return command != null
+                && admittedNanos.isPresent()
                 && nowNanos - admittedNanos.getAsLong() > limit.toNanos()
-                && node.hasWaitingCommands();
+                && command.isContended();
     }
 
     /** Returns the error for a command that would retain {@code bytes} too many. A session gets half of the budget. */
@@ -68,6 +70,20 @@ final class SessionMemory {
         if (retainedNow != retainedBytes) {
             node.retain(retainedNow - retainedBytes);
             retainedBytes = retainedNow;
+        }
+    }
+
+    /** Counts a response that waits for the client. Returns false if the node has no room for it. */
+    boolean responseStalled() {
+        stalled = stalled || node.stalledResponses().tryAcquire();
+        return stalled;
+    }
+
+    /** Frees the room of a response that the client has taken, or will never take. */
+    void responseDrained() {
+        if (stalled) {
+            stalled = false;
+            node.stalledResponses().release();
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.shareddb.replication.engine.parser;
 
+import java.util.BitSet;
+
 /**
  * The character sets of clients, as far as they decide where a string ends: in some, the second byte of a character may
  * be that of a backslash or a quote. Engines take it for a part of the character.
@@ -60,6 +62,39 @@ public enum ClientCharset {
         return withTrailingBytes(sql, HIDDEN);
     }
 
+    /** Works like {@link #hideTrailingBytes}, but returns a view of {@code sql} that takes one bit for each byte. */
+    public CharSequence hideTrailingBytesInView(CharSequence sql) {
+        if (this == PLAIN) {
+            return sql;
+        }
+        BitSet trailing = new BitSet(sql.length());
+        int at = 0;
+        while (at < sql.length()) {
+            int length = lengthAt(sql, at);
+            trailing.set(at + 1, at + length);
+            at += length;
+        }
+        return new HidingView(sql, trailing, 0, sql.length());
+    }
+
+    private record HidingView(CharSequence sql, BitSet trailing, int offset, int length) implements CharSequence {
+        @Override
+        public char charAt(int index) {
+            char c = sql.charAt(offset + index);
+            return trailing.get(offset + index) ? (char) (c | HIDDEN) : c;
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return new HidingView(sql, trailing, offset + start, end - start);
+        }
+
+        @Override
+        public String toString() {
+            return new StringBuilder(length).append(this, 0, length).toString();
+        }
+    }
+
     /** The same for a text that is to be changed: {@link #unmarkTrailingBytes} gives the characters back. */
     public String markTrailingBytes(String sql) {
         return withTrailingBytes(sql, MARKED);
@@ -97,7 +132,7 @@ public enum ClientCharset {
     }
 
     /** Bytes of the character there; 1 where the engine would not take it for a longer one. */
-    private int lengthAt(String sql, int at) {
+    private int lengthAt(CharSequence sql, int at) {
         char first = sql.charAt(at);
         if (first < 0x81 || at + 1 >= sql.length()) {
             return 1;

@@ -27,6 +27,8 @@ public final class DefinitionText {
     /** Tells a definition that {@link #onlyIf} has wrapped. */
     private static final String CHECKED = "SHAREDDB_CHECKED";
 
+    private static final int MAX_ALTER_CHARS = 1 << 20;
+
     private DefinitionText() {}
 
     /** Where a definition stands, which decides what can be known before it runs. */
@@ -258,10 +260,38 @@ public final class DefinitionText {
         };
     }
 
-    /** Whether an {@code ALTER TABLE} in it adds computed values or numbers, or chooses among rows. */
-    public static boolean hasOpenAlter(String sql, boolean backslashEscapes) {
-        return of(sql, backslashEscapes).stream()
-                .flatMap(definition -> definition.alter().stream())
-                .anyMatch(alter -> alter.ignores() || alter.addsNumbers() || alter.leavesOpen(true));
+    /**
+     * Tells whether an {@code ALTER TABLE} in {@code sql} adds computed values or numbers, or chooses among rows. The
+     * text may have any length; an {@code ALTER TABLE} that has more than 1 MB by itself counts as open.
+     */
+    public static boolean hasOpenAlter(CharSequence sql, boolean backslashEscapes) {
+        if (!HINTS.occursIn(sql)) {
+            return false;
+        }
+        SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
+        while (tokens.advance() != SqlTokens.Kind.END) {
+            if (tokens.is("ALTER") && isOpenAlter(sql, tokens, backslashEscapes)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Reads the statement whose {@code ALTER} is the present token. */
+    private static boolean isOpenAlter(CharSequence sql, SqlTokens tokens, boolean backslashEscapes) {
+        int begin = tokens.begin();
+        do {
+            tokens.advance();
+        } while (tokens.is("ONLINE") || tokens.is("IGNORE"));
+        if (!tokens.is("TABLE")) {
+            return false;
+        }
+        while (tokens.kind() != SqlTokens.Kind.END && !tokens.isSymbol(';')) {
+            tokens.advance();
+        }
+        return tokens.begin() - begin > MAX_ALTER_CHARS
+                || of(sql.subSequence(begin, tokens.begin()).toString(), backslashEscapes).stream()
+                        .flatMap(definition -> definition.alter().stream())
+                        .anyMatch(alter -> alter.ignores() || alter.addsNumbers() || alter.leavesOpen(true));
     }
 }

@@ -3,19 +3,20 @@ package io.shareddb.replication.engine.parser;
 import java.util.List;
 
 /** Tells quickly that none of some words occurs in a text, in whatever letter case. Immutable. */
-final class HintScanner {
+public final class HintScanner {
     private final boolean[] pairs = new boolean[1 << 14]; // by the first two characters, 7 bits each
     private final List<String> words;
 
     /** @param words in lower case, ASCII, of two characters at least */
-    HintScanner(List<String> words) {
+    public HintScanner(List<String> words) {
         this.words = List.copyOf(words);
         for (String word : words) {
             pairs[word.charAt(0) << 7 | word.charAt(1)] = true;
         }
     }
 
-    boolean occursIn(CharSequence text) {
+    /** Tells whether {@code text} contains one of the words. */
+    public boolean occursIn(CharSequence text) {
         int length = text.length();
         int before = 0;
         for (int i = 0; i < length; i++) {

@@ -17,6 +17,8 @@ import java.util.Set;
  */
 public final class RuleBasedStatementPolicy implements StatementPolicy {
     private static final String OPERATOR = EngineAccess.OPERATOR.toUpperCase(Locale.ROOT);
+    private static final int MAX_LOCALS = 4096;
+    private static final int MAX_DYNAMIC_CHARS = 2 << 20;
     private static final int MAX_NESTING = 4; // of EXECUTE IMMEDIATE in itself
     /** In compound statements, triggers and events, a statement follows these. */
     private static final Set<String> BEFORE_STATEMENTS =
@@ -141,7 +143,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             if (touched.isPresent()) {
                 return touched;
             }
-            String text = tokens.kind() == Kind.STRING ? "" : tokens.upperText();
+            String text = tokens.kind() == Kind.STRING ? "" : tokens.upperName();
             Optional<Refusal> refused = tokens.kind() == Kind.WORD && depth == 0 ? atWord(text) : Optional.empty();
             if (refused.isEmpty() && header) {
                 inHeader(text);
@@ -215,8 +217,15 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             } else if (tokens.isSymbol(',')) {
                 parameter = depth == 1;
             } else if (parameter && !(tokens.kind() == Kind.WORD && MODES.contains(text))) {
-                locals.add(text);
+                addLocal(text);
                 parameter = false;
+            }
+        }
+
+        /** A variable beyond the limit counts as a system variable, which can only refuse too much. */
+        private void addLocal(String name) {
+            if (locals.size() < MAX_LOCALS) {
+                locals.add(name);
             }
         }
 
@@ -225,7 +234,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             int mark = tokens.mark();
             do {
                 tokens.advance();
-                locals.add(tokens.upperText());
+                addLocal(tokens.upperName());
                 tokens.advance();
             } while (tokens.isSymbol(','));
             tokens.returnTo(mark);
@@ -246,7 +255,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                     tokens.advance();
                 }
             }
-            String word = tokens.kind() == Kind.WORD ? tokens.upperText() : "";
+            String word = tokens.kind() == Kind.WORD ? tokens.upperName() : "";
             tokens.returnTo(mark);
             return word;
         }
@@ -319,12 +328,12 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 tokens.advance();
             }
             boolean named = tokens.kind() == Kind.WORD || tokens.kind() == Kind.NAME;
-            return named && table.variable(tokens.upperText()).isEmpty();
+            return named && table.variable(tokens.upperName()).isEmpty();
         }
 
         private String second() {
             return switch (tokens.kind()) {
-                case WORD -> tokens.upperText();
+                case WORD -> tokens.upperName();
                 case STRING, USER_VARIABLE -> RefusalTable.TEXT;
                 case END -> RefusalTable.NOTHING;
                 default -> tokens.isSymbol(';') ? RefusalTable.NOTHING : "?";
@@ -343,6 +352,11 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 }
             }
             while (tokens.kind() == Kind.STRING) { // neighbours are one text
+                if (text.length() + tokens.length() > MAX_DYNAMIC_CHARS) {
+                    return Optional.of(new Refusal(
+                            "PREPARE or EXECUTE IMMEDIATE of more than 2 MB",
+                            "the text is too long to be checked; send it as a statement of its own"));
+                }
                 text.append(tokens.text());
                 tokens.advance();
             }
@@ -392,7 +406,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 operatorNamed |= tokens.matches(OPERATOR);
                 switch (tokens.kind()) {
                     case WORD, NAME, STRING -> {
-                        name = tokens.upperText();
+                        name = tokens.upperName();
                         parts++;
                     }
                     case USER_VARIABLE -> other = true;
@@ -412,7 +426,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
         private Optional<Refusal> refusedValue(Variable variable) {
             int mark = tokens.mark();
             tokens.advance();
-            String value = tokens.kind() == Kind.WORD || tokens.kind() == Kind.STRING ? tokens.upperText() : "?";
+            String value = tokens.kind() == Kind.WORD || tokens.kind() == Kind.STRING ? tokens.upperName() : "?";
             tokens.advance();
             boolean alone =
                     tokens.kind() == Kind.END || tokens.isSymbol(',') || tokens.isSymbol(';') || tokens.is("FOR");

@@ -25,6 +25,8 @@ public final class SqlTokens {
         END
     }
 
+    private static final int MAX_NAME_CHARS = 1024; // 255 characters of four bytes
+
     private final CharSequence sql;
     private final boolean backslashEscapes;
     private final boolean ansiQuotes;
@@ -245,6 +247,18 @@ public final class SqlTokens {
 
     static char upperAscii(char c) {
         return c >= 'a' && c <= 'z' ? (char) (c - 32) : c;
+    }
+
+    /** Returns the length of the present token, without its quotes. */
+    int length() {
+        return end - start;
+    }
+
+    /**
+     * Returns {@link #upperText} for a token that can be a name, and nothing for a longer one, such as a hex literal.
+     */
+    String upperName() {
+        return length() > MAX_NAME_CHARS ? "" : upperText();
     }
 
     /** What the token says, with quotes undone, in upper case; copies. */

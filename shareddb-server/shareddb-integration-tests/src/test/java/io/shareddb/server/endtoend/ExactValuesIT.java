@@ -165,7 +165,7 @@ class ExactValuesIT {
                 .api()
                 .query("{'sql':'SELECT LENGTH(:a), LENGTH(:a)','parameters':{'a':'" + backslashes + "'}}");
         // The proxy closes the connection with its refusal, which may happen before the whole text is sent.
-        assertThat(answer.status()).as(answer.text()).isIn(403, 503);
+        assertThat(answer.status()).as(answer.text()).isEqualTo(403);
     }
 
     @Test

@@ -20,6 +20,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Valid but large requests end no operator, although each one has a heap of only 96 MB. */
 @OnFeatureCluster
@@ -57,20 +59,12 @@ class MemoryBoundsIT {
     void largeStatementsOfManyClientsAtOnce() throws Exception {
         String sql = "SELECT LENGTH('" + "x".repeat(900_000) + "')";
         TestNode follower = cluster.follower();
-        Callable<List<String>> client = () -> {
+        inParallel(120, () -> {
             try (Connection connection = follower.connect(database);
                     Statement statement = connection.createStatement()) {
-                return Engines.column(statement, sql);
+                return assertThat(Engines.column(statement, sql)).containsExactly("900000");
             }
-        };
-        ExecutorService threads = Executors.newCachedThreadPool();
-        try {
-            for (Future<List<String>> answer : threads.invokeAll(Collections.nCopies(120, client))) {
-                assertThat(answer.get()).containsExactly("900000");
-            }
-        } finally {
-            threads.shutdownNow();
-        }
+        });
     }
 
     @Test
@@ -91,6 +85,58 @@ class MemoryBoundsIT {
             try (PreparedStatement next = connection.prepareStatement("SELECT '" + padding + "' AS a")) {
                 assertThat(next.execute()).isTrue();
             }
+        }
+    }
+
+    @Test
+    void longStatementsOfManyClientsAtOnce() throws Exception {
+        String sql = "SELECT LENGTH('" + "x".repeat(4_000_000) + "')";
+        TestNode follower = cluster.follower();
+        inParallel(12, () -> {
+            try (Connection connection = follower.connect(database, "&useCompression=true");
+                    Statement statement = connection.createStatement()) {
+                return assertThat(Engines.column(statement, sql)).containsExactly("4000000");
+            }
+        });
+    }
+
+    @Test
+    void statementBeyondTheLimitGetsAnErrorThatNamesIt() throws SQLException {
+        try (Connection connection = cluster.follower().connect(database);
+                Statement statement = connection.createStatement()) {
+            assertThatThrownBy(() -> statement.execute("DO '" + "x".repeat(40 << 20) + "'"))
+                    .hasMessageContaining("a third of the operator's heap");
+            assertThat(Engines.column(statement, "SELECT 1")).containsExactly("1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "RESET MASTER",
+                "SET sql_log_bin = 0",
+                "SET session_track_system_variables = ''",
+                "ALTER TABLE t ADD b DOUBLE DEFAULT (RAND())"
+            })
+    void refusedStatementIsFoundBehindMegabytesOfText(String refused) throws SQLException {
+        try (Connection connection = cluster.follower().connect(database, "&allowMultiQueries=true");
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE t (a INT)");
+            assertThatThrownBy(() ->
+                            statement.execute("INSERT INTO t VALUES (1)" + ",(1)".repeat(400_000) + "; " + refused))
+                    .hasMessageContaining("Shared DB refuses");
+            assertThat(Engines.column(statement, "SELECT COUNT(*) FROM t")).containsExactly("0");
+        }
+    }
+
+    private static void inParallel(int clients, Callable<Object> client) throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<Object> answer : threads.invokeAll(Collections.nCopies(clients, client))) {
+                answer.get();
+            }
+        } finally {
+            threads.shutdownNow();
         }
     }
 }

@@ -1,0 +1,111 @@
+package io.shareddb.protocol.relay;
+
+import static io.shareddb.protocol.wire.Packets.HEADER_BYTES;
+import static io.shareddb.protocol.wire.Packets.MAX_BODY_BYTES;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The packets of one long payload, with their headers, in direct buffers of 64 KB. Not thread-safe.
+ *
+ * <p>The owner appends all packets, may read the payload as text, and then takes or releases the buffers.
+ */
+public final class HeldPackets {
+    private static final int CHUNK_SHIFT = 16;
+    private static final int CHUNK_BYTES = 1 << CHUNK_SHIFT;
+
+    private final ByteBufAllocator allocator;
+    private final Deque<ByteBuf> chunks = new ArrayDeque<>(); // released in release, or by the caller of poll
+    private int wireBytes;
+
+    /** Creates an empty instance that takes its buffers from {@code allocator}. */
+    public HeldPackets(ByteBufAllocator allocator) {
+        this.allocator = allocator;
+    }
+
+    /** Returns the number of bytes that were appended, headers included. */
+    public int wireBytes() {
+        return wireBytes;
+    }
+
+    /** Copies the readable part of {@code bytes}, which stays the caller's. */
+    public void append(ByteBuf bytes) {
+        wireBytes = Math.addExact(wireBytes, bytes.readableBytes());
+        while (bytes.isReadable()) {
+            if (chunks.isEmpty() || !chunks.getLast().isWritable()) {
+                chunks.add(allocator.directBuffer(CHUNK_BYTES, CHUNK_BYTES));
+            }
+            ByteBuf last = chunks.getLast();
+            last.writeBytes(bytes, Math.min(bytes.readableBytes(), last.writableBytes()));
+        }
+    }
+
+    /**
+     * Returns a view of the complete payload, with one character for each byte. Any thread may read the view until the
+     * owner calls {@link #poll} or {@link #release}.
+     *
+     * @param offset of the first character in the payload
+     */
+    public CharSequence text(int offset) {
+        int packets = wireBytes / (HEADER_BYTES + MAX_BODY_BYTES) + 1;
+        ByteBuffer[] buffers = chunks.stream().map(ByteBuf::nioBuffer).toArray(ByteBuffer[]::new);
+        return new Text(buffers, offset, wireBytes - packets * HEADER_BYTES - offset);
+    }
+
+    /** Tells whether no buffer is left. */
+    public boolean isEmpty() {
+        return chunks.isEmpty();
+    }
+
+    /** Removes the first buffer, which the caller then owns; returns null if none is left. */
+    public @Nullable ByteBuf poll() {
+        return chunks.poll();
+    }
+
+    /** Releases the buffers that are left. Idempotent. */
+    public void release() {
+        chunks.forEach(ByteBuf::release);
+        chunks.clear();
+    }
+
+    private static final class Text implements CharSequence {
+        private final ByteBuffer[] buffers;
+        private final int offset;
+        private final int length;
+
+        Text(ByteBuffer[] buffers, int offset, int length) {
+            this.buffers = buffers;
+            this.offset = offset;
+            this.length = length;
+        }
+
+        @Override
+        public int length() {
+            return length;
+        }
+
+        @Override
+        public char charAt(int index) {
+            int inPayload = offset + Objects.checkIndex(index, length);
+            int onWire = inPayload + (inPayload / MAX_BODY_BYTES + 1) * HEADER_BYTES;
+            return (char) (buffers[onWire >> CHUNK_SHIFT].get(onWire & (CHUNK_BYTES - 1)) & 0xff);
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            Objects.checkFromToIndex(start, end, length);
+            return new Text(buffers, offset + start, end - start);
+        }
+
+        @Override
+        public String toString() {
+            return new StringBuilder(length).append(this, 0, length).toString();
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.shareddb.server.session;
+
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.replication.engine.StatementPolicy;
+import io.shareddb.replication.engine.parser.ClientCharset;
+import io.shareddb.replication.engine.parser.DefinitionText;
+import io.shareddb.server.error.ProxyErrors;
+import io.shareddb.server.routing.Statement;
+import io.shareddb.server.routing.StatementClassifier;
+import io.shareddb.server.routing.TrackerChange;
+import java.util.Optional;
+
+/**
+ * Applies the checks of short statements to a {@link LongStatement}. It reads the text with a cursor, so its memory
+ * does not depend on the length. Immutable; any thread.
+ *
+ * @param policy the engine's; empty if this node does not know its engine yet, and leaves the check to the leader
+ * @param backslashEscapes false under {@code NO_BACKSLASH_ESCAPES}
+ * @param multiStatements whether the client may send several statements in one text
+ */
+record LongStatementCheck(
+        Optional<StatementPolicy> policy, ClientCharset charset, boolean backslashEscapes, boolean multiStatements) {
+
+    private static final StatementPolicy.Refusal OPEN_ALTER = new StatementPolicy.Refusal(
+            "this ALTER TABLE in a text of more than 1 MB",
+            "other nodes might compute other rows; send it as a statement of its own");
+
+    /**
+     * The result of the check.
+     *
+     * @param statement the meaning for the session, which is assumed to have state on its connection afterwards
+     */
+    record Verdict(Optional<ErrPacket> refusal, Statement statement, boolean usesInsertId) {}
+
+    /** Checks {@code text}, which has one character for each byte. */
+    Verdict check(CharSequence text) {
+        CharSequence sql = charset.hideTrailingBytesInView(text);
+        return new Verdict(
+                refusal(sql).map(ProxyErrors::refused),
+                StatementClassifier.classifyLong(sql, backslashEscapes, multiStatements),
+                InsertIdUse.isNamedIn(sql));
+    }
+
+    private Optional<StatementPolicy.Refusal> refusal(CharSequence sql) {
+        if (policy.isEmpty()) {
+            return Optional.empty();
+        }
+        if (TrackerChange.isNamedIn(sql, backslashEscapes)) {
+            return Optional.of(TrackerChange.REFUSAL);
+        }
+        return DefinitionText.hasOpenAlter(sql, backslashEscapes)
+                ? Optional.of(OPEN_ALTER)
+                : policy.get().refuse(sql, backslashEscapes);
+    }
+}
