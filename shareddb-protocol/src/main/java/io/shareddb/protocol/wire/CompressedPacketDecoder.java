@@ -4,29 +4,43 @@ import static io.shareddb.protocol.wire.CompressedPackets.HEADER_BYTES;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Compressed packets in, the bytes of the packets inside out, in {@link ByteBuf}s cut anywhere, which the next handler
- * owns. Event loop only.
+ * Decodes compressed packets into the bytes inside them, which the next handler owns. Event loop only.
  *
- * <p>A body that is not compressed passes as it comes; of a compressed one up to 16 MB are kept until it is complete.
- * After a {@link MalformedPacketException}, which arrives as {@code exceptionCaught}, everything further is dropped:
- * close the channel.
+ * <p>The decoder inflates {@value #PIECE_BYTES} bytes at a time, and only while the channel is being read. Its memory
+ * therefore does not depend on the length of a packet. It holds the last piece back until the packet has proved valid.
+ *
+ * <p>A {@link MalformedPacketException} arrives as {@code exceptionCaught}. The decoder drops all input after it, and
+ * the caller closes the channel.
  */
-final class CompressedPacketDecoder extends ByteToMessageDecoder {
-    private static final int FIRST_CAPACITY = 64 * 1024; // grows with what really comes
+final class CompressedPacketDecoder extends ChannelDuplexHandler {
+    static final int PIECE_BYTES = 64 << 10;
 
     private final SequenceCounter sequence;
     private final Compression compression;
-    private int passing; // bytes of a body that is not compressed
-    private boolean failed;
+    private ByteBuf input = Unpooled.EMPTY_BUFFER; // released in discard
+    private @Nullable ByteBuf piece; // released in discard
+    private Compression.@Nullable Decompressor decompressor; // null between packets and in a plain body
+    private int bodyLeft; // bytes on the wire
+    private int inflatedLeft; // announced bytes that the next handler has not received
+    private State state = State.STARVED;
     private boolean requested; // a reader without auto-read has asked for more
-    private boolean paused; // a complete packet waits for the next read request
+
+    private enum State {
+        /** More input is needed. */
+        STARVED,
+        DECODING,
+        /** The reader has stopped, and input may be left. */
+        PAUSED,
+        /** A task will continue with the input that is left. */
+        RESUMING,
+        CLOSED
+    }
 
     CompressedPacketDecoder(SequenceCounter sequence, Compression compression) {
         this.sequence = sequence;
@@ -34,89 +48,153 @@ final class CompressedPacketDecoder extends ByteToMessageDecoder {
     }
 
     @Override
-    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-        if (failed) {
-            in.skipBytes(in.readableBytes());
-        } else if (passing > 0) {
-            int count = Math.min(passing, in.readableBytes());
-            passing -= count;
-            out.add(in.readRetainedSlice(count));
-        } else if (in.readableBytes() >= HEADER_BYTES) {
-            try {
-                packet(ctx, in, out);
-            } catch (MalformedPacketException e) {
-                failed = true;
-                throw e;
-            }
-        }
-    }
-
-    private void packet(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
-        int start = in.readerIndex();
-        int length = in.getUnsignedMediumLE(start);
-        int number = in.getUnsignedByte(start + 3);
-        int before = in.getUnsignedMediumLE(start + 4);
-        if (number != 0) {
-            sequence.check(number);
-        } // else the next command begins, whatever was counted for the last one
-        if (before > 0 && in.readableBytes() < HEADER_BYTES + length) {
-            return; // nothing consumed: called again with more
-        }
-        if (before > 0 && !ctx.channel().config().isAutoRead() && !requested) {
-            paused = true; // a few bytes can inflate to 16 MB
-            return;
-        }
-        requested = false;
-        sequence.set(number + 1);
-        in.skipBytes(HEADER_BYTES);
-        if (before == 0) {
-            passing = length;
-            return;
-        }
-        ByteBuf bytes = ctx.alloc().buffer(Math.min(before, FIRST_CAPACITY));
-        try {
-            compression.decompress(in.readSlice(length), bytes, before);
-            out.add(bytes.retain());
-        } finally {
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        if (state == State.CLOSED) {
             bytes.release();
+            return;
+        }
+        input = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), input, bytes);
+        if (state != State.DECODING) {
+            decode(ctx);
         }
     }
 
-    /** Unlike the superclass, this decoder does not read more while a packet waits. */
     @Override
-    public void channelReadComplete(ChannelHandlerContext ctx) throws Exception {
-        if (paused) {
-            ctx.fireChannelReadComplete();
-        } else {
-            super.channelReadComplete(ctx);
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        if (state == State.STARVED && requested) {
+            ctx.read();
         }
+        ctx.fireChannelReadComplete();
     }
 
-    /** Returns the handler that passes read requests to this decoder. It belongs directly above it. */
-    ChannelHandler readRequests() {
-        return new ChannelOutboundHandlerAdapter() {
-            @Override
-            public void read(ChannelHandlerContext ctx) {
-                requested = !ctx.channel().config().isAutoRead();
-                if (paused) {
-                    paused = false;
-                    ChannelHandlerContext own = ctx.pipeline().context(CompressedPacketDecoder.this);
-                    ctx.executor().execute(() -> resume(own));
-                }
-                ctx.read();
-            }
-        };
+    /** Reads from the socket only when the input is used up, or a slow reader would let the input grow. */
+    @Override
+    public void read(ChannelHandlerContext ctx) {
+        requested = !ctx.channel().config().isAutoRead();
+        if (state == State.PAUSED) {
+            state = State.RESUMING;
+            ctx.executor().execute(() -> resume(ctx));
+        } else if (state != State.RESUMING) {
+            ctx.read();
+        }
     }
 
     private void resume(ChannelHandlerContext ctx) {
-        if (ctx.isRemoved()) {
-            return;
+        if (state == State.RESUMING) {
+            decode(ctx);
         }
-        try {
-            channelRead(ctx, Unpooled.EMPTY_BUFFER);
-        } catch (Exception e) {
-            ctx.fireExceptionCaught(e);
+        if (state == State.STARVED && (requested || ctx.channel().config().isAutoRead())) {
+            ctx.read();
         }
         ctx.fireChannelReadComplete();
+    }
+
+    private void decode(ChannelHandlerContext ctx) {
+        state = State.DECODING;
+        try {
+            while (state == State.DECODING) {
+                if (!requested && !ctx.channel().config().isAutoRead()) {
+                    state = State.PAUSED;
+                } else if (!step(ctx) && state == State.DECODING) {
+                    state = State.STARVED;
+                }
+            }
+        } catch (MalformedPacketException e) {
+            discard();
+            ctx.fireExceptionCaught(e);
+        }
+        if (!input.isReadable()) {
+            input.release();
+            input = Unpooled.EMPTY_BUFFER;
+        } else if (input.refCnt() == 1) {
+            input.discardSomeReadBytes();
+        }
+    }
+
+    /** Returns false if more input is needed. */
+    private boolean step(ChannelHandlerContext ctx) {
+        if (decompressor != null) {
+            return inflate(ctx, decompressor);
+        }
+        if (bodyLeft == 0) {
+            return readHeader();
+        }
+        int count = Math.min(bodyLeft, input.readableBytes());
+        if (count > 0) {
+            bodyLeft -= count;
+            emit(ctx, input.readRetainedSlice(count));
+        }
+        return count > 0;
+    }
+
+    private boolean readHeader() {
+        if (input.readableBytes() < HEADER_BYTES) {
+            return false;
+        }
+        bodyLeft = input.readUnsignedMediumLE();
+        int number = input.readUnsignedByte();
+        inflatedLeft = input.readUnsignedMediumLE();
+        if (number != 0) { // zero begins the next command
+            sequence.check(number);
+        }
+        sequence.set(number + 1);
+        if (inflatedLeft > 0) {
+            decompressor = compression.decompressor(inflatedLeft);
+        }
+        return true;
+    }
+
+    private boolean inflate(ChannelHandlerContext ctx, Compression.Decompressor current) {
+        ByteBuf out = piece;
+        if (out == null) {
+            int capacity = inflatedLeft > PIECE_BYTES ? PIECE_BYTES : inflatedLeft + 1; // one more reveals an excess
+            out = ctx.alloc().directBuffer(capacity, capacity);
+            piece = out;
+        }
+        ByteBuf body = input.slice(input.readerIndex(), Math.min(bodyLeft, input.readableBytes()));
+        boolean ended = current.decompress(body, out);
+        input.skipBytes(body.readerIndex());
+        bodyLeft -= body.readerIndex();
+        int count = out.readableBytes();
+        boolean truncated = !ended && out.isWritable() && bodyLeft == 0;
+        if (truncated || count > inflatedLeft || (ended && (count < inflatedLeft || bodyLeft > 0))) {
+            throw new MalformedPacketException("compressed packet has another length than its header announces");
+        }
+        if (!ended && out.isWritable()) {
+            return false;
+        }
+        if (ended) {
+            current.close();
+            decompressor = null;
+        }
+        piece = null;
+        inflatedLeft -= count;
+        emit(ctx, out);
+        return true;
+    }
+
+    private void emit(ChannelHandlerContext ctx, ByteBuf bytes) {
+        requested = false;
+        ctx.fireChannelRead(bytes);
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        discard();
+    }
+
+    private void discard() {
+        state = State.CLOSED;
+        input.release();
+        input = Unpooled.EMPTY_BUFFER;
+        if (piece != null) {
+            piece.release();
+            piece = null;
+        }
+        if (decompressor != null) {
+            decompressor.close();
+            decompressor = null;
+        }
     }
 }

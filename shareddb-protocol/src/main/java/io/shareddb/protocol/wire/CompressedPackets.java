@@ -35,9 +35,7 @@ public final class CompressedPackets {
     public static SequenceCounter addTo(
             ChannelPipeline pipeline, ChannelHandlerContext above, Compression compression) {
         SequenceCounter sequence = new SequenceCounter();
-        CompressedPacketDecoder decoder = new CompressedPacketDecoder(sequence, compression);
-        pipeline.addBefore(above.name(), null, decoder);
-        pipeline.addBefore(above.name(), null, decoder.readRequests());
+        pipeline.addBefore(above.name(), null, new CompressedPacketDecoder(sequence, compression));
         pipeline.addBefore(above.name(), null, new CompressedPacketEncoder(sequence, compression));
         return sequence;
     }

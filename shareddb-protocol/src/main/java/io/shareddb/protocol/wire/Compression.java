@@ -3,8 +3,7 @@ package io.shareddb.protocol.wire;
 import io.netty.buffer.ByteBuf;
 
 /**
- * An algorithm for the bodies of compressed packets, see {@link CompressedPackets}. Event loop only; keeps nothing from
- * one call to the next.
+ * An algorithm for the bodies of compressed packets, see {@link CompressedPackets}. Event loop only.
  */
 public interface Compression {
     /**
@@ -16,12 +15,29 @@ public interface Compression {
     boolean compress(ByteBuf in, ByteBuf out);
 
     /**
-     * Appends to {@code out} what {@code in} was before it was compressed; both stay the caller's.
+     * Begins to decompress the body of one packet. The caller closes the result.
      *
-     * @param bytes how many they must be, 1 to 2^24 - 1: the sender says so, and may lie
-     * @throws MalformedPacketException if {@code in} is not the compressed form of so many bytes
+     * @param bytes the length before compression that the sender announces, 1 to 2^24 - 1
+     * @throws MalformedPacketException if the algorithm has no memory for a packet of that length now
      */
-    void decompress(ByteBuf in, ByteBuf out, int bytes);
+    Decompressor decompressor(int bytes);
+
+    /** Decompresses one body in pieces, so that a few bytes of input cannot fill the memory. Event loop only. */
+    interface Decompressor extends AutoCloseable {
+
+        /**
+         * Decompresses until {@code in} is empty, {@code out} is full or the body ends. Both buffers stay the caller's.
+         * {@code out} is direct, and this method does not enlarge it.
+         *
+         * @return whether the body has ended
+         * @throws MalformedPacketException if the input is not valid for the algorithm
+         */
+        boolean decompress(ByteBuf in, ByteBuf out);
+
+        /** Frees native memory. The caller does this once. */
+        @Override
+        void close();
+    }
 
     /** zlib's, which every server and client knows, at the level that costs least. */
     static Compression zlib() {

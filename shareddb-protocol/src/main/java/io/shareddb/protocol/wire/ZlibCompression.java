@@ -7,10 +7,7 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
-/**
- * {@link Compression} by the JDK. Its machinery takes some 300 KB, so there is one for each event loop, not for each
- * connection.
- */
+/** {@link Compression} by the JDK. A deflater takes about 300 KB, so the connections of an event loop share one. */
 final class ZlibCompression implements Compression {
     static final Compression INSTANCE = new ZlibCompression();
     private static final int PIECE_BYTES = 64 * 1024;
@@ -25,18 +22,6 @@ final class ZlibCompression implements Compression {
         @Override
         protected void onRemoval(Deflater deflater) {
             deflater.end();
-        }
-    };
-
-    private final FastThreadLocal<Inflater> inflaters = new FastThreadLocal<>() {
-        @Override
-        protected Inflater initialValue() {
-            return new Inflater();
-        }
-
-        @Override
-        protected void onRemoval(Inflater inflater) {
-            inflater.end();
         }
     };
 
@@ -75,42 +60,35 @@ final class ZlibCompression implements Compression {
     }
 
     @Override
-    public void decompress(ByteBuf in, ByteBuf out, int bytes) {
-        int missing = bytes;
-        Inflater inflater = inflaters.get();
-        try {
-            inflater.setInput(in.nioBuffer());
-            int count;
-            do {
-                count = inflate(inflater, out, missing);
-                missing -= count;
-            } while (count > 0 && missing > 0);
-            in.skipBytes(in.readableBytes());
-            if (missing > 0 || !isFinished(inflater)) {
-                throw new MalformedPacketException(
-                        "compressed packet of another length than it says (expected: " + bytes + " bytes)");
+    public Decompressor decompressor(int bytes) {
+        return new ZlibDecompressor();
+    }
+
+    /** Holds about 40 KB of native memory. */
+    private static final class ZlibDecompressor implements Decompressor {
+        private final Inflater inflater = new Inflater();
+
+        @Override
+        public boolean decompress(ByteBuf in, ByteBuf out) {
+            ByteBuffer source = in.nioBuffer();
+            int start = source.position();
+            inflater.setInput(source);
+            try {
+                int count = inflater.inflate(out.nioBuffer(out.writerIndex(), out.writableBytes()));
+                out.writerIndex(out.writerIndex() + count);
+            } catch (DataFormatException e) {
+                throw new MalformedPacketException("compressed packet is not zlib's: " + e.getMessage());
             }
-        } catch (DataFormatException e) {
-            throw new MalformedPacketException("compressed packet is not zlib's: " + e.getMessage());
-        } finally {
-            inflater.reset();
+            if (inflater.needsDictionary()) {
+                throw new MalformedPacketException("compressed packet needs a zlib dictionary");
+            }
+            in.skipBytes(source.position() - start);
+            return inflater.finished();
         }
-    }
 
-    /** What is announced is believed as far as it comes. */
-    private static int inflate(Inflater inflater, ByteBuf out, int missing) throws DataFormatException {
-        int room = Math.min(missing, PIECE_BYTES);
-        out.ensureWritable(room);
-        int count = inflater.inflate(out.nioBuffer(out.writerIndex(), room));
-        out.writerIndex(out.writerIndex() + count);
-        if (count == 0 && inflater.needsDictionary()) {
-            throw new DataFormatException("needs a dictionary");
+        @Override
+        public void close() {
+            inflater.end();
         }
-        return count;
-    }
-
-    /** The end may still have to be read: the checksum. */
-    private static boolean isFinished(Inflater inflater) throws DataFormatException {
-        return inflater.finished() || (inflater.inflate(new byte[1]) == 0 && inflater.finished());
     }
 }

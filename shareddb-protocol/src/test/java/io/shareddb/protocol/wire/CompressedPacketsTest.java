@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
@@ -119,8 +121,10 @@ class CompressedPacketsTest {
         assertThat(Compression.zlib().compress(Unpooled.wrappedBuffer(zeros), out))
                 .isTrue();
         assertThat(out.readableBytes()).isLessThan(3000);
-        ByteBuf back = Unpooled.buffer();
-        Compression.zlib().decompress(out, back, zeros.length);
+        ByteBuf back = Unpooled.buffer(zeros.length + 1);
+        try (Compression.Decompressor decompressor = Compression.zlib().decompressor(zeros.length)) {
+            assertThat(decompressor.decompress(out, back)).isTrue();
+        }
         assertThat(ByteBufUtil.getBytes(back)).isEqualTo(zeros);
     }
 
@@ -211,6 +215,31 @@ class CompressedPacketsTest {
         channel.close();
         assertThat(promise.isSuccess()).isFalse();
         assertThat(promise.isDone()).isTrue();
+        assertThat(channel.finish()).isFalse();
+    }
+
+    @Test
+    void readerThatStopsGetsOnePieceAtATime() {
+        int length = CompressedPackets.MAX_BODY_BYTES;
+        ByteBuf packet = Unpooled.buffer().writeZero(CompressedPackets.HEADER_BYTES);
+        Compression.zlib().compress(Unpooled.wrappedBuffer(new byte[length]), packet);
+        packet.setMediumLE(0, packet.readableBytes() - CompressedPackets.HEADER_BYTES)
+                .setMediumLE(4, length);
+        EmbeddedChannel channel = decoder();
+        channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext ctx, Object piece) {
+                ctx.channel().config().setAutoRead(false);
+                ctx.fireChannelRead(piece);
+            }
+        });
+        channel.writeInbound(packet);
+        for (int left = length; left > 0; left -= CompressedPacketDecoder.PIECE_BYTES) {
+            assertThat(received(channel).readableBytes())
+                    .isEqualTo(Math.min(left, CompressedPacketDecoder.PIECE_BYTES));
+            channel.config().setAutoRead(true);
+            channel.runPendingTasks();
+        }
         assertThat(channel.finish()).isFalse();
     }
 }

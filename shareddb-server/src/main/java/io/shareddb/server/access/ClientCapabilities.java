@@ -15,6 +15,7 @@ import io.shareddb.protocol.wire.Compression;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 
 /** What the proxy makes of each capability: one table, and what follows from it. */
 public final class ClientCapabilities {
@@ -125,13 +126,17 @@ public final class ClientCapabilities {
                         Capability.SECURE_CONNECTION);
     }
 
-    /** As {@code attempt}'s client asked for; zlib if it can do both, which is MySQL's order too. */
-    public static Optional<Compression> compression(LoginAttempt attempt) {
+    /**
+     * Returns the compression that the client asked for. If it can do both, zlib comes first, as in MySQL.
+     *
+     * @param zstdMemory has a permit for each KB that all connections may use for zstd decompression
+     */
+    public static Optional<Compression> compression(LoginAttempt attempt, Semaphore zstdMemory) {
         Optional<Compression> zlib = ServerLoginConfig.zlibIfAsked(attempt);
         boolean zstd = attempt.capabilities().has(Capability.ZSTD_COMPRESSION_ALGORITHM);
         return zlib.isPresent() || !zstd
                 ? zlib
-                : Optional.of(ZstdCompression.ofLevel(attempt.login().zstdLevel()));
+                : Optional.of(ZstdCompression.ofLevel(attempt.login().zstdLevel(), zstdMemory));
     }
 
     public static boolean isCompressed(Capabilities inUse) {

@@ -90,7 +90,8 @@ final class Admission implements Authenticator {
                 context.config().tls().context(),
                 context.config().times().handshake(),
                 1 << 24,
-                ClientCapabilities::compression);
+                attempt ->
+                        ClientCapabilities.compression(attempt, context.memory().zstdKilobytes()));
         ServerLogin.addTo(channel.pipeline(), config, this, context.authWorker(), context.random())
                 .session()
                 .whenComplete((attempt, failure) -> {
