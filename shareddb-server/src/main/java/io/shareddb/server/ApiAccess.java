@@ -29,10 +29,8 @@ import java.net.InetAddress;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import javax.net.ssl.SSLContext;
+import java.util.stream.Stream;
 
 /**
  * Who may ask the management API of a node, and the features about that.
@@ -49,37 +47,33 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
      * As the node's settings say.
      *
      * @param data sessions at the node's own MySQL endpoint
-     * @param clients who may connect there
-     * @param tls for {@code UI_TLS=on}
-     * @param leads whether this node leads now
-     * @param accountsSeq the last change of accounts in the history
      * @param monitor records events
      * @param cleanup gets what has to be closed
      */
     static ApiAccess of(
-            NodeConfig config,
-            NodeTrust trust,
-            SqlConnections data,
-            NodeRequests nodes,
-            ClientAddresses clients,
-            Optional<SSLContext> tls,
-            BooleanSupplier leads,
-            LongSupplier accountsSeq,
-            ClusterMonitor monitor,
-            Cleanup cleanup)
+            ManagementApi.Node node, SqlConnections data, NodeRequests nodes, ClusterMonitor monitor, Cleanup cleanup)
             throws IOException {
+        NodeConfig config = node.config();
+        NodeTrust trust = node.trust();
+        ClientAddresses clients = node.clients();
         NodeLayout layout = new NodeLayout(config.dataDirectory());
         ClusterTables tables = cleanup.add("cluster tables", new ClusterTables(data));
         ApiTokens tokens = new ApiTokens(tables, Clock.systemUTC());
         SecretStore secrets = new SecretStore(tables, trust.sealer(Purpose.SECRET_STORE), Clock.systemUTC());
         AuditLog audit = new AuditLog(tables, trust.sealer(Purpose.AUDIT_LOG));
-        cleanup.add("renewal of secrets", new Renewal(trust, leads, secrets, audit, monitor));
+        cleanup.add(
+                        "secret rotation",
+                        new SecretRotation(
+                                trust.fingerprint(),
+                                node.settings().store(),
+                                new RotatedCluster(node, secrets, audit, monitor)))
+                .start(trust.secrets().size() > 1);
         AccessControl control = new AccessControl(
                 LocalToken.make(layout.apiToken(), config.ports().ui()),
                 tokens,
                 trust.sealer(Purpose.BROWSER_SESSIONS),
                 tables,
-                new EndpointAccounts(data, accountsSeq));
+                new EndpointAccounts(data, () -> node.view().history().accountsSeq()));
         Predicate<InetAddress> others =
                 config.access().tls().ui() == TlsConfig.Ui.OFF ? client -> false : clients::allows;
         Predicate<String> readers = address -> config.access().secretsByAddress()
@@ -92,7 +86,7 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                 new ManagementAccess(
                         control,
                         others,
-                        tls,
+                        node.tls(),
                         Optional.of(writer),
                         Optional.of(keys),
                         !config.access().metricsLogin()),
@@ -101,5 +95,43 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                         new TokenEndpoints(tokens),
                         new SecretEndpoints(secrets, readers),
                         new AuditEndpoints(audit)));
+    }
+
+    private record RotatedCluster(ManagementApi.Node node, SecretStore secrets, AuditLog audit, ClusterMonitor monitor)
+            implements SecretRotation.Cluster {
+        @Override
+        public boolean leads() {
+            return node.service().status().writable();
+        }
+
+        @Override
+        public List<String> peerFingerprints() {
+            return node.members().stream()
+                    .filter(member ->
+                            !member.id().equals(node.service().member().id()))
+                    .flatMap(member -> node.peers()
+                            .report(member.api())
+                            .thenApply(report -> Stream.ofNullable(report.secretFingerprint()))
+                            .exceptionally(unreachable -> Stream.empty())
+                            .toCompletableFuture()
+                            .join())
+                    .toList();
+        }
+
+        @Override
+        public void reencrypt() {
+            secrets.renew();
+            audit.renew();
+        }
+
+        @Override
+        public void announce() {
+            monitor.happened(
+                    "settings",
+                    "info",
+                    null,
+                    "Secrets are encrypted with the present CLUSTER_SECRET",
+                    "All reachable nodes use it, so CLUSTER_SECRET_PREVIOUS can be removed.");
+        }
     }
 }

@@ -133,7 +133,7 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
                 proxy::metrics);
         ClusterFeatures cluster = clusterFeatures(node, nodes, timings, cleanup);
         // With sessions of its own, so that long queries hold up neither logins nor the audit log.
-        ApiAccess access = access(node, connections(node, cleanup), nodes, cluster.monitor(), cleanup);
+        ApiAccess access = ApiAccess.of(node, connections(node, cleanup), nodes, cluster.monitor(), cleanup);
         NodeActivity activity = cleanup.add(
                 "activity", new NodeActivity(node.own(), proxy, node.view()::activity, nodes, node::nameOf));
 
@@ -220,21 +220,5 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
                 new CheckTimer(
                         check, () -> CheckConfig.of(node.config()), cluster.monitor(), cluster.operations(), clock));
         return new CheckEndpoints(check, cluster.operations(), nodes);
-    }
-
-    private static ApiAccess access(
-            Node node, SqlConnections data, NodeRequests nodes, ClusterMonitor monitor, Cleanup cleanup)
-            throws IOException {
-        return ApiAccess.of(
-                node.config(),
-                node.trust(),
-                data,
-                nodes,
-                node.clients(),
-                node.tls(),
-                () -> node.service().status().writable(),
-                () -> node.view().history().accountsSeq(),
-                monitor,
-                cleanup);
     }
 }

@@ -65,6 +65,11 @@ public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<Clust
                 Stream.concat(Stream.of(secret), previous.stream()).toList());
     }
 
+    /** Returns a text that identifies the current secret, and reveals no key. */
+    String fingerprint() {
+        return HexFormat.of().formatHex(secrets.get(0).key(Purpose.FINGERPRINT), 0, 8);
+    }
+
     /** Encrypts for nodes of the cluster alone. */
     Sealer sealer(Purpose purpose) {
         return new Sealer(secrets.stream().map(secret -> secret.key(purpose)).toList());

@@ -29,7 +29,8 @@ public final class ClusterSecret {
         BROWSER_SESSIONS("browser sessions"),
         SECRET_STORE("secret store"),
         AUDIT_LOG("audit log"),
-        IDEMPOTENCY_KEYS("idempotency keys");
+        IDEMPOTENCY_KEYS("idempotency keys"),
+        FINGERPRINT("fingerprint");
 
         private final String label;
 

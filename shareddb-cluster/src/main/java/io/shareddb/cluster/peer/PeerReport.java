@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param status how it does
  * @param log who belongs to the log, as far as it knows that to be decided; null before its log runs
  * @param members where it takes the members to be
+ * @param secretFingerprint identifies its current {@code CLUSTER_SECRET}; null if unknown
  */
 public record PeerReport(
         String clusterName,
@@ -31,4 +32,5 @@ public record PeerReport(
         @Nullable String adopt,
         NodeStatus status,
         @Nullable Members log,
-        List<Member> members) {}
+        List<Member> members,
+        @Nullable String secretFingerprint) {}

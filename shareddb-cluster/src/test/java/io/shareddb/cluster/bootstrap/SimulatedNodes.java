@@ -200,7 +200,8 @@ final class SimulatedNodes {
                     peer.adopt,
                     status,
                     null,
-                    List.of()));
+                    List.of(),
+                    null));
         }
 
         @Override

@@ -120,7 +120,7 @@ class MembershipManagerTest {
 
     private PeerReport reported(Member of, @Nullable Members members) {
         return new PeerReport(
-                "shop", 3, of, formation, true, found, null, status(NodeState.FOLLOWING), members, List.of());
+                "shop", 3, of, formation, true, found, null, status(NodeState.FOLLOWING), members, List.of(), null);
     }
 
     private static NodeStatus status(NodeState state) {
@@ -411,7 +411,7 @@ class MembershipManagerTest {
     void nodeOfAClusterThatWentOnWithoutItStops() {
         Membership successor = formation.replacedBy("another-id");
         PeerReport report = new PeerReport(
-                "shop", 3, b, successor, true, null, null, status(NodeState.LEADING), log.members, List.of());
+                "shop", 3, b, successor, true, null, null, status(NodeState.LEADING), log.members, List.of(), null);
         keeper.heard(report);
         assertThat(removals)
                 .singleElement()

@@ -79,7 +79,8 @@ class PeerStatusPollerTest {
                 null,
                 new NodeStatus(NodeState.FOLLOWING, "", 1, null, false, true, seq, seq, 0, 1, null, null, null),
                 null,
-                members);
+                members,
+                null);
     }
 
     @Test

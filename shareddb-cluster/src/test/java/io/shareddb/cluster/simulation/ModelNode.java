@@ -214,7 +214,8 @@ final class ModelNode {
                 null,
                 now.status.status(),
                 now.keeper.members().orElse(null),
-                now.directory.members());
+                now.directory.members(),
+                null);
     }
 
     /** Passed on, once, if another node leads. */

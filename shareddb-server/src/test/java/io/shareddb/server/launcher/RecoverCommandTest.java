@@ -132,7 +132,8 @@ class RecoverCommandTest {
                 null,
                 NodeStatus.withoutEngine(NodeState.FOLLOWING, "", 1, null, 0),
                 null,
-                formation.members());
+                formation.members(),
+                null);
     }
 
     private void keptByUp(String secret) throws IOException {

@@ -1,0 +1,85 @@
+package io.shareddb.server;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.cluster.member.StateStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes a change of {@code CLUSTER_SECRET}. When all reachable members use the same secret, the leader encrypts the
+ * stored data with it and publishes an event, once. Thread-safe.
+ *
+ * <p>The first and the second round of a change look alike: all nodes have two secrets and agree on the current one.
+ * Each node therefore stores the fingerprint of the secret that it last saw in force.
+ */
+final class SecretRotation implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(SecretRotation.class);
+    private static final String DOCUMENT = "secret-fingerprint";
+    private static final int POLL_SECONDS = 5;
+
+    private final String fingerprint;
+    private final String document;
+    private final StateStore store;
+    private final Cluster cluster;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("secret-rotation", true));
+
+    /** The cluster as a rotation needs it. All methods may block. */
+    interface Cluster {
+        boolean leads();
+
+        /** Returns the fingerprints of the current secrets of the other members that answer. */
+        List<String> peerFingerprints();
+
+        /** Encrypts everything with this node's current secret. */
+        void reencrypt();
+
+        /** Tells administrators that the previous secret is no longer needed. */
+        void announce();
+    }
+
+    SecretRotation(String fingerprint, StateStore store, Cluster cluster) {
+        this.fingerprint = fingerprint;
+        this.document = "{\"fingerprint\":\"" + fingerprint + "\"}";
+        this.store = store;
+        this.cluster = cluster;
+    }
+
+    /** Polls in the background if the node has two secrets. Otherwise it notes its only secret as the one in force. */
+    void start(boolean twoSecrets) {
+        if (twoSecrets) {
+            var unused = thread.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+        } else if (!isInForce()) {
+            store.write(DOCUMENT, document);
+        }
+    }
+
+    private boolean isInForce() {
+        return store.read(DOCUMENT).equals(Optional.of(document));
+    }
+
+    /** Runs one step. A node with the old secret may still write, so the leader repeats the encryption. */
+    void poll() {
+        try {
+            if (cluster.leads() && cluster.peerFingerprints().stream().allMatch(fingerprint::equals)) {
+                cluster.reencrypt();
+                if (!isInForce()) {
+                    store.write(DOCUMENT, document);
+                    cluster.announce();
+                }
+            }
+        } catch (RuntimeException e) { // for example, the leader has changed
+            log.info("stored secrets keep their encryption until the next attempt: {}", e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}
