@@ -16,6 +16,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.peer.AccountAnswer;
 import io.shareddb.cluster.peer.AccountQuery;
 import io.shareddb.cluster.peer.DrainRequest;
@@ -59,9 +60,12 @@ import io.shareddb.server.proxy.MySqlProxy;
 import io.shareddb.server.tls.CertificateFiles;
 import io.shareddb.server.tls.ClientCertificate;
 import io.shareddb.server.tls.PeerTls;
+import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -179,7 +183,12 @@ public final class SharedDbNode implements AutoCloseable {
             checkFree(config.ports().raft());
             clients = clientAddresses();
             certificate = clientCertificate();
-            proxy = cleanup.add("proxy", startProxy());
+            checkFree(config.ports().mysql());
+            proxy = cleanup.add("proxy", createProxy());
+            if (config.ports().mysql() == 0) {
+                proxy.listen(); // the API needs the number
+            }
+            view.onChange(role -> listenIfServing(role.state(), role.readable()));
             settings.onChange(this::change);
 
             management = ManagementApi.start(
@@ -226,7 +235,13 @@ public final class SharedDbNode implements AutoCloseable {
      * @throws IOException if the directory or a port cannot be had, naming it
      */
     public static SharedDbNode start(NodeConfig config) throws IOException {
-        SharedDbNode node = new SharedDbNode(config);
+        SharedDbNode node;
+        try {
+            node = new SharedDbNode(config);
+        } catch (IOException | UncheckedIOException | StateException e) {
+            requireRoom(config.dataDirectory(), e);
+            throw e;
+        }
         log.info(
                 "{} starts: id={} directory={} mysql={} api={} ui={} raft={}",
                 config.nodeName(),
@@ -239,6 +254,17 @@ public final class SharedDbNode implements AutoCloseable {
         node.management.monitor().start();
         node.joining.start();
         return node;
+    }
+
+    /** Names the directory if a full disk explains {@code failure}. The system's own message names nothing. */
+    private static void requireRoom(Path directory, Exception failure) throws IOException {
+        File folder = directory.toFile();
+        if (folder.getTotalSpace() > 0 && folder.getUsableSpace() < 1 << 20) {
+            throw new IOException(
+                    "DATA_DIR: the disk of " + directory + " is full; free some space and start the node again" + " ("
+                            + failure.getMessage() + ")",
+                    failure);
+        }
     }
 
     private static Member own(NodeConfig config, LocalNode local) {
@@ -258,7 +284,18 @@ public final class SharedDbNode implements AutoCloseable {
         return new InetSocketAddress(config.ports().bindAddress(), port);
     }
 
-    /** The log listens only once the node is a member: better to hear of a taken port now. */
+    /** Opens the MySQL port when the start is over. Until then a refused connection sends clients to another node. */
+    private void listenIfServing(NodeState state, boolean readable) {
+        if (state != NodeState.STARTING || readable) {
+            try {
+                proxy.listen();
+            } catch (IOException e) {
+                failure.complete(e);
+            }
+        }
+    }
+
+    /** Reports a taken port at the start, although the log and the proxy open theirs later. */
     private void checkFree(int port) throws IOException {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
@@ -268,7 +305,7 @@ public final class SharedDbNode implements AutoCloseable {
         }
     }
 
-    private MySqlProxy startProxy() throws IOException {
+    private MySqlProxy createProxy() {
         Predicate<String> admitted = config.access().engineAccounts()
                 ? user -> true
                 : config.access().user()::equals;
@@ -286,7 +323,7 @@ public final class SharedDbNode implements AutoCloseable {
         Accounts accounts = config.access().leaderOnly()
                 ? new LeaderOnlyAccounts(all, () -> view.role().writable(), view::leaderEndpoint)
                 : all;
-        return MySqlProxy.start(ProxySettings.of(config, clients, clientTls()), view, view, accounts, trust.peers());
+        return MySqlProxy.create(ProxySettings.of(config, clients, clientTls()), view, view, accounts, trust.peers());
     }
 
     private List<AccountReader.Account> accountsElsewhere(String user) throws IOException {
@@ -442,6 +479,7 @@ public final class SharedDbNode implements AutoCloseable {
         ClusterMember joined = member;
         if (joined != null) {
             NodeStatus now = joined.status();
+            listenIfServing(now.state(), now.readable()); // a node that reports that it serves must accept clients
             if (now.writable() && view.fence().isClosed()) {
                 now = now.because(NodeStatus.RESTORING);
             }
@@ -456,7 +494,7 @@ public final class SharedDbNode implements AutoCloseable {
                 why == null ? NodeState.STARTING : NodeState.FAILED, why == null ? waitsFor : why, 0, null, 0);
     }
 
-    /** The port that clients connect to. */
+    /** Returns the port for clients, which opens when the node has started; see {@link #awaitReady}. */
     public int mysqlPort() {
         return proxy.port();
     }
@@ -532,7 +570,8 @@ public final class SharedDbNode implements AutoCloseable {
                     config.cluster().adopt(),
                     status(),
                     log().orElse(null),
-                    members());
+                    members(),
+                    trust.fingerprint());
         }
 
         @Override

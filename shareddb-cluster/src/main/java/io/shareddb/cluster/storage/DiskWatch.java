@@ -40,8 +40,8 @@ final class DiskWatch {
         NodeDisk.State now = state;
         return now.failure()
                 .map(failure -> "cannot be written: " + failure)
-                .orElseGet(() -> "is nearly full: " + room(now) + " free (DISK_REFUSE="
-                        + limits.refuseBytes() / MEGABYTE + " MB)");
+                .orElseGet(() -> (now.freeBytes() < MEGABYTE ? "is full: " : "is nearly full: ") + room(now)
+                        + " free (DISK_REFUSE=" + limits.refuseBytes() / MEGABYTE + " MB)");
     }
 
     private static String room(NodeDisk.State state) {

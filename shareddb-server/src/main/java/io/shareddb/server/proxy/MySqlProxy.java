@@ -39,6 +39,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -46,6 +47,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,8 +63,8 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
 public final class MySqlProxy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(MySqlProxy.class);
-    private static final int LOW_WATER_BYTES = 64 << 10;
-    private static final int HIGH_WATER_BYTES = 512 << 10;
+    private static final int LOW_WATER_BYTES = 8 << 10;
+    private static final int HIGH_WATER_BYTES = 32 << 10; // the kernel's socket buffer smooths the rest
     private static final int BACKLOG = 1024;
     private static final int MAX_DIGESTS = 1_000;
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(3);
@@ -71,20 +73,21 @@ public final class MySqlProxy implements AutoCloseable {
     private final AtomicReference<ProxyConfig> config;
     private final EventLoopGroup loops;
     private final ExecutorService authExecutor;
-    private final Channel listener;
+    private final int port; // 0 if the system chooses it
+    private @Nullable Channel listener; // guarded by this
+    private boolean closed; // guarded by this
     private final ClusterAccess.Registration registration;
 
     private MySqlProxy(
             ProxyContext context,
             AtomicReference<ProxyConfig> config,
             EventLoopGroup loops,
-            ExecutorService authExecutor,
-            Channel listener) {
+            ExecutorService authExecutor) {
         this.context = context;
         this.config = config;
         this.loops = loops;
         this.authExecutor = authExecutor;
-        this.listener = listener;
+        this.port = context.config().port();
         this.registration = context.cluster().onChange(this::roleChanged);
     }
 
@@ -96,6 +99,19 @@ public final class MySqlProxy implements AutoCloseable {
     public static MySqlProxy start(
             ProxyConfig config, ClusterAccess cluster, CommitGate gate, Accounts accounts, PeerCredentials peers)
             throws IOException {
+        MySqlProxy proxy = create(config, cluster, gate, accounts, peers);
+        try {
+            proxy.listen();
+            return proxy;
+        } catch (IOException | RuntimeException e) {
+            proxy.close();
+            throw e;
+        }
+    }
+
+    /** Creates a proxy whose port stays closed until {@link #listen}. */
+    public static MySqlProxy create(
+            ProxyConfig config, ClusterAccess cluster, CommitGate gate, Accounts accounts, PeerCredentials peers) {
         SecureRandom random = new SecureRandom();
         ThreadPoolExecutor authExecutor = new ThreadPoolExecutor(
                 1,
@@ -133,24 +149,28 @@ public final class MySqlProxy implements AutoCloseable {
                 new AuthWorker(authExecutor),
                 random);
         EventLoopGroup loops = EventLoops.start(config.eventLoops(), "proxy");
-        try {
-            Channel listener = listen(context, loops);
-            MySqlProxy proxy = new MySqlProxy(context, current, loops, authExecutor, listener);
-            context.idle().start(loops);
+        context.idle().start(loops);
+        return new MySqlProxy(context, current, loops, authExecutor);
+    }
+
+    /**
+     * Opens the port, unless it is open or the proxy is closed. The first call blocks briefly, and must not come from
+     * an event loop of this proxy.
+     *
+     * @throws IOException if the address is not available; the message names it
+     */
+    public synchronized void listen() throws IOException {
+        if (listener == null && !closed) {
+            listener = bind(context, loops);
             log.info(
                     "listening for clients: address={} maxConnections={} sockets={}",
                     listener.localAddress(),
-                    config.limits().maxConnections(),
+                    context.config().limits().maxConnections(),
                     EventLoops.kind(loops));
-            return proxy;
-        } catch (IOException | RuntimeException e) {
-            loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-            authExecutor.shutdownNow();
-            throw e;
         }
     }
 
-    private static Channel listen(ProxyContext context, EventLoopGroup loops) throws IOException {
+    private static Channel bind(ProxyContext context, EventLoopGroup loops) throws IOException {
         ProxyConfig config = context.config();
         var bound = new ServerBootstrap()
                 .group(loops)
@@ -199,9 +219,9 @@ public final class MySqlProxy implements AutoCloseable {
         config.updateAndGet(now -> now.with(other.limits()).with(other.times()).with(other.consistency()));
     }
 
-    /** The TCP port that it listens on. */
-    public int port() {
-        return ((InetSocketAddress) listener.localAddress()).getPort();
+    /** Returns the TCP port. If the configuration leaves the choice to the system, it is 0 before {@link #listen}. */
+    public synchronized int port() {
+        return port != 0 || listener == null ? port : ((InetSocketAddress) listener.localAddress()).getPort();
     }
 
     /** How the management API of this node logs in here. */
@@ -269,7 +289,7 @@ public final class MySqlProxy implements AutoCloseable {
     @Override
     public void close() {
         registration.close();
-        listener.close().awaitUninterruptibly();
+        stopListening().ifPresent(open -> open.close().awaitUninterruptibly());
         for (ProxySession session : context.sessions().all()) {
             session.channel().eventLoop().execute(session::shutDown);
         }
@@ -277,6 +297,11 @@ public final class MySqlProxy implements AutoCloseable {
         loops.shutdownGracefully(50, Duration.ofSeconds(5).toMillis(), TimeUnit.MILLISECONDS)
                 .awaitUninterruptibly(Duration.ofSeconds(6).toMillis());
         authExecutor.shutdownNow();
+    }
+
+    private synchronized Optional<Channel> stopListening() {
+        closed = true;
+        return Optional.ofNullable(listener);
     }
 
     private void awaitSessions() {

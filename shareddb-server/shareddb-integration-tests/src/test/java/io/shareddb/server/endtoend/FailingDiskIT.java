@@ -70,7 +70,7 @@ class FailingDiskIT {
                             () -> "it says why; " + cluster.describe(),
                             LIMIT,
                             () -> node.lastExitCode().isPresent()
-                                    || node.reason().contains("its disk is nearly full"));
+                                    || node.reason().matches(".*its disk is (nearly )?full.*"));
                     // it may have let go of old segments of its log since, and that does not help it
                     assertThat(disks.get(node.index()).free()).isLessThan(REFUSED_BELOW * (long) MEGABYTE);
                     disks.get(node.index()).empty();

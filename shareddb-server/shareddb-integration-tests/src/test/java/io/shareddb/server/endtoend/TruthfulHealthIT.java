@@ -7,6 +7,8 @@ import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Trees;
+import java.net.ConnectException;
+import java.net.Socket;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -49,5 +51,22 @@ class TruthfulHealthIT {
         Poll.until("the engine is replaced", Duration.ofMinutes(1), () -> leader.enginePid() != engine);
         cluster.awaitHealthy();
         cluster.leader().execute("INSERT INTO " + table + " VALUES (2)");
+    }
+
+    @Test
+    void startingNodeRefusesConnectionsUntilItServes() throws Exception {
+        TestNode follower = cluster.follower();
+        follower.kill();
+        follower.start();
+        Poll.until("its port opens", Duration.ofMinutes(1), () -> {
+            try (Socket socket = new Socket(follower.host(), follower.mysqlPort())) {
+                return socket.isConnected();
+            } catch (ConnectException e) {
+                return false;
+            }
+        });
+        assertThat(follower.state()).isNotIn("", "STARTING");
+        follower.execute("INSERT INTO " + table + " VALUES (1)", "SELECT * FROM " + table);
+        cluster.awaitHealthy();
     }
 }
