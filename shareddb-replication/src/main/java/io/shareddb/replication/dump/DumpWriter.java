@@ -151,11 +151,11 @@ public final class DumpWriter implements CopyTarget {
         if (!object.settings().equals(Schema.SETTINGS)) {
             statement(object.settings());
         }
-        statement("DROP " + object.kind().keyword() + " IF EXISTS " + Quoting.name(object.name()));
-        statement(
-                BEFORE_ROWS.contains(object.kind())
-                        ? object.sql()
-                        : "DELIMITER ;;\n" + object.sql() + "\n;;\nDELIMITER ");
+        String drop = "DROP " + object.kind().keyword() + " IF EXISTS " + Quoting.name(object.name());
+        String create = BEFORE_ROWS.contains(object.kind())
+                ? object.sql()
+                : "DELIMITER ;;\n" + object.sql() + "\n;;\nDELIMITER ";
+        out.write(ProgramCharsets.encode(object.settings(), drop + ";\n" + create + ";\n"));
     }
 
     private List<String> accounts() {

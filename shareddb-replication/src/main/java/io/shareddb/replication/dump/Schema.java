@@ -11,7 +11,6 @@ import io.shareddb.replication.engine.sql.TableCopy;
 import io.shareddb.replication.engine.sql.TableName;
 import io.shareddb.replication.snapshot.TableSize;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -256,17 +255,16 @@ public final class Schema {
                     default ->
                         AdminSession.text(shown, "create " + kind.keyword().toLowerCase(Locale.ROOT));
                 };
-        return new SchemaObject(kind, database, name, table, settings(shown, sql), sql);
+        return new SchemaObject(kind, database, name, table, settings(shown, id + sql), sql);
     }
 
-    /** The original character set is kept where UTF-8 has the same bytes. */
-    private static String settings(Map<String, @Nullable String> shown, String sql) {
+    /** Keeps the author's character set if {@link ProgramCharsets} can write {@code text} in it. */
+    private static String settings(Map<String, @Nullable String> shown, String text) {
         String charset = AdminSession.text(shown, "character_set_client");
         if (charset.isEmpty()) {
             return SETTINGS;
         }
-        boolean same = charset.startsWith("utf8")
-                || StandardCharsets.US_ASCII.newEncoder().canEncode(sql);
+        boolean same = ProgramCharsets.canEncode(charset, text);
         String zone = AdminSession.text(shown, "time_zone");
         return "SET character_set_client=" + Quoting.string(same ? charset : "utf8mb4")
                 + ", collation_connection=" + Quoting.string(AdminSession.text(shown, "collation_connection"))

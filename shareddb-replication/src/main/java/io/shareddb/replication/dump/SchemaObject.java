@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
  *
  * @param name empty for a database
  * @param table the table of a trigger; for all others {@code name}
- * @param settings a {@code SET} statement under which {@code sql}, sent as UTF-8, has its original meaning
+ * @param settings a {@code SET} statement under which {@code sql} has its original meaning; see {@link
+ *     ProgramCharsets#encode}
  * @param sql creates it in the default database
  */
 public record SchemaObject(Kind kind, String database, String name, String table, String settings, String sql) {

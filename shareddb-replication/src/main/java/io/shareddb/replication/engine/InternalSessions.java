@@ -22,7 +22,7 @@ public final class InternalSessions {
             + " /*M!100600 , max_statement_time=0, tx_isolation='REPEATABLE-READ', tx_read_only=0"
             + ", idle_transaction_timeout=0, idle_readonly_transaction_timeout=0, idle_write_transaction_timeout=0"
             + ", max_session_mem_used=9223372036854775807, tmp_disk_table_size=18446744073709551615"
-            + ", check_constraint_checks=1, system_versioning_asof=DEFAULT */"
+            + ", check_constraint_checks=1, max_error_count=64, system_versioning_asof=DEFAULT */"
             + " /*!80000 , max_execution_time=0, transaction_isolation='REPEATABLE-READ', transaction_read_only=0 */";
 
     private InternalSessions() {}

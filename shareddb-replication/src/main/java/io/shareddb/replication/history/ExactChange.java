@@ -4,7 +4,6 @@ import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.capability.Collation;
-import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.replication.archive.TransactionRecord;
 import java.util.ArrayList;
@@ -41,7 +40,7 @@ public record ExactChange(TableMapEvent table, RowsEvent.Change change, boolean 
             public TableMapEvent decodeAs(TableMapEvent logged) {
                 tables.put(logged.tableId(), logged);
                 List<RowColumn> columns =
-                        logged.columns().stream().map(ExactChange::undecoded).toList();
+                        logged.columns().stream().map(RowColumn::withRawText).toList();
                 return new TableMapEvent(logged.tableId(), logged.database(), logged.table(), columns, logged.key());
             }
 
@@ -71,21 +70,6 @@ public record ExactChange(TableMapEvent table, RowsEvent.Change change, boolean 
         return changes;
     }
 
-    private static boolean isText(RowColumn column) {
-        return column.collation() != Collation.BINARY
-                && column.type() != ColumnType.ENUM
-                && column.type() != ColumnType.SET
-                && column.type() != ColumnType.GEOMETRY;
-    }
-
-    /** A {@code CHAR} is read as a {@code VARCHAR}, because a binary one would be padded with zeros. */
-    private static RowColumn undecoded(RowColumn column) {
-        int type = column.type() == ColumnType.STRING ? ColumnType.VARCHAR : column.type();
-        return isText(column)
-                ? new RowColumn(column.name(), type, column.meta(), false, Collation.BINARY, List.of())
-                : column;
-    }
-
     private static @Nullable List<@Nullable Object> withTexts(
             TableMapEvent table, @Nullable List<@Nullable Object> row) {
         if (row == null) {
@@ -94,7 +78,7 @@ public record ExactChange(TableMapEvent table, RowsEvent.Change change, boolean 
         List<@Nullable Object> values = new ArrayList<>(row);
         for (int i = 0; i < values.size(); i++) {
             RowColumn column = table.columns().get(i);
-            if (isText(column) && values.get(i) instanceof Bytes bytes) {
+            if (column.hasCharacters() && values.get(i) instanceof Bytes bytes) {
                 values.set(i, new Text(bytes, column.collation()));
             }
         }

@@ -7,7 +7,6 @@ import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowValue;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.capability.Collation;
-import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.replication.dump.SchemaObject;
 import io.shareddb.replication.engine.bulk.RowSink;
@@ -52,16 +51,9 @@ record LoggedColumns(Columns columns, List<Integer> positions) {
     /** The same table, decoded without conversions: texts as their bytes, choices as their numbers. */
     static TableMapEvent raw(TableMapEvent logged) {
         List<RowColumn> columns = logged.columns().stream()
-                .map(column -> {
-                    boolean unpadded = column.type() == ColumnType.STRING && column.collation() != Collation.BINARY;
-                    return new RowColumn(
-                            column.name(),
-                            unpadded ? ColumnType.VARCHAR : column.type(),
-                            column.meta(),
-                            column.unsigned(),
-                            Collation.BINARY,
-                            List.of());
-                })
+                .map(RowColumn::withRawText)
+                .map(column -> new RowColumn(
+                        column.name(), column.type(), column.meta(), column.unsigned(), Collation.BINARY, List.of()))
                 .toList();
         return new TableMapEvent(logged.tableId(), logged.database(), logged.table(), columns, logged.key());
     }

@@ -1,9 +1,11 @@
 package io.shareddb.replication.restore;
 
+import io.shareddb.replication.dump.ProgramCharsets;
 import io.shareddb.replication.dump.Schema;
 import io.shareddb.replication.dump.SchemaObject;
 import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.replication.engine.sql.Quoting;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 
 /**
@@ -32,6 +34,7 @@ record RestoreStep(String database, String settings, String sql) {
         session.execute(Schema.SETTINGS);
         session.execute("USE " + Quoting.name(database));
         session.execute(settings);
-        session.execute(sql);
+        byte[] bytes = ProgramCharsets.encode(settings, sql);
+        session.execute(new ByteArrayInputStream(bytes), bytes.length, sql.substring(0, Math.min(sql.length(), 100)));
     }
 }

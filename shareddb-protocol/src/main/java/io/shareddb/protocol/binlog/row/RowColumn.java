@@ -1,5 +1,6 @@
 package io.shareddb.protocol.binlog.row;
 
+import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.packet.ColumnType;
 import java.util.List;
 
@@ -69,5 +70,20 @@ public record RowColumn(String name, int type, int meta, boolean unsigned, int c
     /** Whether its values may be much larger than their bytes in an event. */
     public boolean isCompressed() {
         return type == BLOB_COMPRESSED || type == VARCHAR_COMPRESSED;
+    }
+
+    /** Returns this column such that a text is decoded as its bytes. Undo and rollback write these bytes back. */
+    public RowColumn withRawText() {
+        // A CHAR is read as a VARCHAR, because a binary one would be padded with zeros.
+        int rawType = type == ColumnType.STRING ? ColumnType.VARCHAR : type;
+        return hasCharacters() ? new RowColumn(name, rawType, meta, unsigned, Collation.BINARY, List.of()) : this;
+    }
+
+    /** Tells whether the values are strings in a character set. */
+    public boolean hasCharacters() {
+        return collation != Collation.BINARY
+                && type != ColumnType.ENUM
+                && type != ColumnType.SET
+                && type != ColumnType.GEOMETRY;
     }
 }

@@ -7,12 +7,15 @@ import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
+import io.shareddb.junit.TestNode;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -49,9 +52,11 @@ class ExactBackupIT {
     private static final List<String> CHARSETS =
             List.of("latin1", "cp1250", "cp1251", "sjis", "gbk", "big5", "utf8mb3", "utf8mb4", "utf16", "binary");
 
+    private final TestCluster cluster;
     private final DatabaseClient db;
 
     ExactBackupIT(TestCluster cluster, TestDatabase database) throws SQLException {
+        this.cluster = cluster;
         db = new DatabaseClient(cluster, database);
     }
 
@@ -94,8 +99,35 @@ class ExactBackupIT {
                 }
             });
             assertThat(db.dump()).as("undo under %s", hostile).isEqualTo(original);
+
+            under(hostile, this::reseedAndCheck);
+            cluster.assertEnginesEqual();
             emptyDatabase();
         }
+    }
+
+    /** Reseeds a follower, and then lets the self-check find a row that differs on that follower. */
+    private void reseedAndCheck() throws Exception {
+        TestNode follower = cluster.follower();
+        db.backups().run("/v1/nodes/" + follower.name() + "/reseed", "");
+        cluster.awaitHealthy();
+        assertThat(selfCheck()).isEqualTo("equal");
+        String change = "UPDATE " + db.name() + ".text_0 SET id = %d WHERE id = %d";
+        String last = db.column("SELECT MAX(id) FROM text_0").get(0);
+        try (Connection engine = follower.connectEngine();
+                Statement statement = engine.createStatement()) {
+            statement.execute("SET sql_log_bin = 0, sql_big_selects = 1");
+            assertThat(statement.executeUpdate(change.formatted(1000, Integer.valueOf(last))))
+                    .isOne();
+            assertThat(selfCheck()).isEqualTo("different");
+            statement.execute(change.formatted(Integer.valueOf(last), 1000));
+            statement.execute("ALTER TABLE " + db.name() + ".text_0 AUTO_INCREMENT = 1");
+        }
+    }
+
+    private String selfCheck() throws Exception {
+        db.backups().ended(db.backups().api().send("POST", "/v1/check", "{}"));
+        return db.backups().api().get("/v1/check").json().path("outcome").asText();
     }
 
     /** Returns the tables whose deletion can be undone. */
@@ -168,7 +200,7 @@ class ExactBackupIT {
     }
 
     @Test
-    void backupWithAViewOfTheOperatorCanBeUploaded(TestCluster cluster) throws Exception {
+    void backupWithAViewOfTheOperatorCanBeUploaded() throws Exception {
         db.execute("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1)");
         String sql = "CREATE VIEW " + db.name() + ".v AS SELECT id FROM " + db.name() + ".t";
         var created = cluster.leader().send("POST", "/v1/query", "{\"write\":true,\"sql\":\"" + sql + "\"}");
@@ -205,9 +237,13 @@ class ExactBackupIT {
                 CREATE VIEW town AS SELECT 'łódź' AS name;
                 """;
         db.load(script.getBytes(Charset.forName("windows-1250")), "cp1250");
+        String original = db.dump();
         JsonNode backup = db.backUp();
         emptyDatabase();
         db.restore(backup);
+        assertThat(db.dump().replace("_cp1250'", "'"))
+                .as("a view's literal gains an introducer")
+                .isEqualTo(original);
         db.execute("INSERT INTO t VALUES (1, '')");
         for (String sql : List.of("SELECT note FROM t", "CALL greet()", "SELECT name FROM town")) {
             assertThat(db.column(sql)).as(sql).containsExactly("łódź");
