@@ -266,4 +266,16 @@ class BadInputIT {
             }
         }
     }
+
+    @Test
+    void malformedCommandBehindAnotherOneGetsItsError() throws Exception {
+        try (RawClient client = RawClient.loggedIn(proxy.port())) {
+            client.write(new byte[] {
+                5, 0, 0, 0, CommandCode.QUERY, 'D', 'O', ' ', '1', 2, 0, 0, 0, CommandCode.CHANGE_USER, 'x'
+            });
+            assertThat(client.answer()).startsWith(0);
+            client.expectError(1835);
+            client.expectHangUp();
+        }
+    }
 }

@@ -10,6 +10,7 @@ import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.handshake.Greeting;
 import io.shareddb.protocol.handshake.LoginPacket;
 import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.replication.engine.Credentials;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -20,11 +21,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A client that writes what it likes. */
-final class RawClient implements AutoCloseable {
+public final class RawClient implements AutoCloseable {
     final Socket socket;
     final DataInputStream in;
 
-    RawClient(int port) throws IOException {
+    /** Connects to {@code port} on the loopback address. */
+    public RawClient(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setSoTimeout(10_000);
         in = new DataInputStream(socket.getInputStream());
@@ -32,37 +34,45 @@ final class RawClient implements AutoCloseable {
 
     static RawClient loggedIn(int port) throws IOException {
         RawClient client = new RawClient(port);
-        Greeting read = Greeting.read(Unpooled.wrappedBuffer(client.answer()));
+        client.sendLogin(ProxyEngine.CLIENT);
+        assertThat(client.answer()[0]).isZero();
+        return client;
+    }
+
+    /** Reads the greeting and sends a login packet, which also asks for the {@code extra} capabilities. */
+    public void sendLogin(Credentials account, Capability... extra) throws IOException {
+        Greeting read = Greeting.read(Unpooled.wrappedBuffer(answer()));
         LoginPacket login = new LoginPacket(
-                Capabilities.of(Capability.PROTOCOL_41, Capability.SECURE_CONNECTION, Capability.PLUGIN_AUTH),
+                Capabilities.of(Capability.PROTOCOL_41, Capability.SECURE_CONNECTION, Capability.PLUGIN_AUTH)
+                        .with(extra),
                 1 << 24,
                 45,
-                ProxyEngine.CLIENT.user(),
-                NativePassword.answer(ProxyEngine.CLIENT.password(), read.nonce()),
+                account.user(),
+                NativePassword.answer(account.password(), read.nonce()),
                 null,
                 NativePassword.NAME,
                 Map.of(),
                 0);
         var body = Unpooled.buffer();
         login.write(body);
-        client.send(1, ByteBufUtil.getBytes(body));
-        assertThat(client.answer()[0]).isZero();
-        return client;
+        send(1, ByteBufUtil.getBytes(body));
     }
 
-    void send(int sequence, byte[] body) throws IOException {
+    /** Sends one packet. */
+    public void send(int sequence, byte[] body) throws IOException {
         var packet = Unpooled.buffer();
         packet.writeMediumLE(body.length).writeByte(sequence).writeBytes(body);
         write(ByteBufUtil.getBytes(packet));
     }
 
-    void write(byte[] bytes) throws IOException {
+    /** Sends bytes without a header. */
+    public void write(byte[] bytes) throws IOException {
         socket.getOutputStream().write(bytes);
         socket.getOutputStream().flush();
     }
 
     /** The next packet's body, null when the other side has hung up. */
-    byte @Nullable [] packet() throws IOException {
+    public byte @Nullable [] packet() throws IOException {
         try {
             int length = in.readUnsignedByte() | in.readUnsignedByte() << 8 | in.readUnsignedByte() << 16;
             in.readUnsignedByte();
