@@ -8,6 +8,7 @@ import io.shareddb.replication.log.Position;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -301,6 +302,22 @@ class SegmentLogTest {
             assertThat(log.durableIndex()).isZero();
             assertThatThrownBy(log::sync).isInstanceOf(IOException.class);
             assertThatThrownBy(() -> append(log, 1, 1)).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void readErrorOfTheMachineIsNotTakenForDamage(@TempDir Path directory) throws Exception {
+        try (Disk real = DirectoryDisk.open(directory);
+                SegmentLog log = open(real)) {
+            append(log, 1, 100);
+            log.sync();
+            for (String name : real.list()) { // no directory can be opened as a file
+                Files.move(directory.resolve(name), directory.resolve(name + ".saved"));
+                Files.createDirectory(directory.resolve(name));
+            }
+            assertThatThrownBy(() -> read(log, 1))
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(LogCorruptException.class);
         }
     }
 }

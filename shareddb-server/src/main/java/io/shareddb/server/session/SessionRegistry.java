@@ -4,10 +4,8 @@ import io.shareddb.server.cluster.NodeNumber;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -24,8 +22,7 @@ public final class SessionRegistry {
     private static final int COUNTER_BITS = FIRST_BIT - NodeNumber.BITS;
 
     private final Map<Long, ProxySession> sessions = new ConcurrentHashMap<>();
-    private final Set<Long> unauthenticated = ConcurrentHashMap.newKeySet();
-    private final Map<Long, InetAddress> strangers = new ConcurrentHashMap<>(); // a subset of the unauthenticated
+    private final LoginSlots logins = new LoginSlots();
     private final Map<Long, InetAddress> clients = new ConcurrentHashMap<>();
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
     private final AtomicInteger counter;
@@ -53,19 +50,17 @@ public final class SessionRegistry {
     /** Registers a new connection. {@code stranger} is its address if that belongs to no known client or node. */
     public void add(ProxySession session, Optional<InetAddress> stranger) {
         sessions.put(session.id(), session);
-        unauthenticated.add(session.id());
-        stranger.ifPresent(address -> strangers.put(session.id(), address));
+        logins.take(session.id(), stranger);
     }
 
     /** Unknown addresses get half of the {@code slots} for logins together, and each of them a tenth. */
     public boolean hasRoomForStranger(InetAddress address, int slots) {
-        return strangers.size() <= slots / 2 && Collections.frequency(strangers.values(), address) <= slots / 10;
+        return logins.hasRoomForStranger(address, slots);
     }
 
     /** A client has logged in, or is about to: its password was right. */
     void clientAdmitted(ProxySession session, InetAddress address) {
-        unauthenticated.remove(session.id());
-        strangers.remove(session.id());
+        logins.free(session.id());
         if (clients.putIfAbsent(session.id(), address) == null) {
             perAddress.merge(address, 1, Integer::sum);
         }
@@ -73,14 +68,12 @@ public final class SessionRegistry {
 
     /** A peer has logged in. */
     void peerAdmitted(ProxySession session) {
-        unauthenticated.remove(session.id());
-        strangers.remove(session.id());
+        logins.free(session.id());
     }
 
     void remove(ProxySession session) {
         sessions.remove(session.id(), session);
-        unauthenticated.remove(session.id());
-        strangers.remove(session.id());
+        logins.free(session.id());
         InetAddress address = clients.remove(session.id());
         if (address != null) {
             perAddress.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
@@ -89,7 +82,7 @@ public final class SessionRegistry {
 
     /** Connections that have not logged in. */
     public int unauthenticated() {
-        return unauthenticated.size();
+        return logins.taken();
     }
 
     /** Clients from there that have logged in. */

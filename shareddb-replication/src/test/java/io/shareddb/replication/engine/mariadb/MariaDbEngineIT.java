@@ -8,6 +8,7 @@ import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.replication.engine.RelayAddress;
 import io.shareddb.replication.engine.TestEngine;
+import io.shareddb.replication.engine.sql.AdminSession;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -37,6 +38,7 @@ class MariaDbEngineIT {
             Engine a = first.administration();
             Engine b = second.administration();
             assertThat(a.info().product()).isEqualTo("MariaDB");
+            assertDocumentedSkipListIsAccepted(first);
             assertThat(a.info().version()).startsWith(EngineUnderTest.binaries().version() + "-MariaDB");
             assertThat(a.state().applied()).isEqualTo(MariaDbPosition.EMPTY);
             assertThat(a.state().originated()).isEmpty();
@@ -181,6 +183,15 @@ class MariaDbEngineIT {
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).isLessThan(deadline);
             Thread.onSpinWait();
+        }
+    }
+
+    /** The documents ask administrators of external engines for the option that a managed engine has. */
+    private static void assertDocumentedSkipListIsAccepted(TestEngine engine) throws SQLException {
+        assertThat(engine.value("SELECT @@slave_skip_errors")).isEqualTo("1269");
+        try (AdminSession session = AdminSession.open(engine.process().access().administration())) {
+            assertThat(new MariaDbExternalDialect().problems(session))
+                    .noneMatch(problem -> problem.contains("slave_skip_errors"));
         }
     }
 }

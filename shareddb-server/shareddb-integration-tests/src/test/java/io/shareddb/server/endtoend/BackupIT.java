@@ -175,7 +175,7 @@ class BackupIT {
     @Test
     @Tag(Tags.SOAK)
     void aHugeDefinitionFailsTheBackupAndEndsNoOperator() throws Exception {
-        execute("CREATE DATABASE huge", "CREATE PROCEDURE huge.p() DO '" + "x".repeat(50_000_000) + "'");
+        execute("CREATE DATABASE huge", "CREATE PROCEDURE huge.p() DO '" + "x".repeat(25_000_000) + "'");
         try {
             assertThat(backups.failure(backups.api().send("POST", "/v1/backups", "")))
                     .contains("heap", "`huge`.`p`");
@@ -479,5 +479,18 @@ class BackupIT {
                 statement.execute(sql);
             }
         }
+    }
+
+    @Test
+    void repeatedUploadLeavesOneFile() throws Exception {
+        byte[] dump = "CREATE TABLE once (id INT);".getBytes(StandardCharsets.US_ASCII);
+        String path = "/v1/backups/upload?database=uploaded&name=once&Idempotency-Key=once";
+        backups.done(backups.post(path, "application/octet-stream", dump));
+        backups.done(backups.post(path, "application/octet-stream", dump));
+        List<JsonNode> stored = backups.list().stream()
+                .filter(backup -> backup.path("name").asText().equals("once"))
+                .toList();
+        assertThat(stored).hasSize(1);
+        backups.api().send("DELETE", BackupClient.path(stored.get(0)), "");
     }
 }

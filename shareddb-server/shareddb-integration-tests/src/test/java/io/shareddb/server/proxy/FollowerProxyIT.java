@@ -1137,4 +1137,20 @@ class FollowerProxyIT {
             return where(connection);
         }
     }
+
+    @Test
+    void writeDoesNotRunWithoutASettingThatTheLeaderRefuses() throws Exception {
+        followerEngine.execute(
+                "SET sql_log_bin = 0",
+                "INSERT INTO mysql.time_zone VALUES (9000, 'N')",
+                "INSERT INTO mysql.time_zone_name VALUES ('Test/Follower', 9000)",
+                "INSERT INTO mysql.time_zone_transition_type VALUES (9000, 0, 3600, 0, 'TF')");
+        try (Connection connection = follower.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("SET time_zone = 'Test/Follower'");
+            assertThatThrownBy(() -> statement.execute("INSERT INTO t (a) VALUES (NOW())"))
+                    .isInstanceOf(SQLException.class);
+        }
+        assertThat(leaderEngine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
+    }
 }

@@ -3,7 +3,10 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.junit.internal.Processes;
 import java.io.ByteArrayInputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +22,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -550,6 +556,41 @@ class LeaderProxyIT {
                     .hasMessageContaining("2000 ms");
             proxy.cluster.leading(4);
             assertThat(ProxyEngine.value(connection, "SELECT COUNT(*) FROM t")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void stepThatOutlivesItsCommandDoesNotDisturbTheNextOne() throws Exception {
+        ExecutorService client = Executors.newSingleThreadExecutor();
+        try (Connection connection = proxy.connect("&useLocalSessionState=true");
+                Statement statement = connection.createStatement()) {
+            statement.execute("CREATE TABLE late (id INT PRIMARY KEY)");
+            Processes.stop(engine.pid());
+            Future<Boolean> alter =
+                    client.submit(() -> statement.execute("ALTER TABLE late ADD at DOUBLE DEFAULT (RAND())"));
+            try {
+                TestProxy.eventually(() -> {
+                    proxy.cluster.leading(1); // starts the clock of the command, which waits for its rewriting
+                    return alter.isDone();
+                });
+            } finally {
+                Processes.resume(engine.pid());
+            }
+            assertThatThrownBy(alter::get).hasMessageContaining("nothing was executed");
+            assertThat(statement.executeUpdate("INSERT INTO late VALUES (1)")).isOne();
+        } finally {
+            client.shutdownNow();
+        }
+    }
+
+    @Test
+    void sessionIsNotIdleWhileTheProxyItselfAnswers() throws Exception {
+        try (ServerSocket silentPeer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Connection connection = proxy.connect();
+                Statement statement = connection.createStatement()) {
+            proxy.cluster.others(silentPeer.getLocalPort());
+            statement.execute("SET wait_timeout = 2");
+            assertThat(statement.execute("SHOW PROCESSLIST")).isTrue(); // waits three seconds for the peer
         }
     }
 }

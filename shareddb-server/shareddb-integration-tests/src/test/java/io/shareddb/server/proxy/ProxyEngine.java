@@ -105,6 +105,10 @@ final class ProxyEngine implements AutoCloseable {
                 value("SELECT COUNT(*) FROM information_schema.processlist WHERE user='" + CLIENT.user() + "'"));
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     void kill() {
         process.kill();
     }
