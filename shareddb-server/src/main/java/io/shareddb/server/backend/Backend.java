@@ -256,9 +256,10 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         channel.writeAndFlush(bytes, channel.voidPromise());
     }
 
-    /** The command is answered. */
+    /** Ends the command, and reads again if a slow client has paused the last part of its answer. */
     public void answered() {
         response = null;
+        channel.config().setAutoRead(true);
     }
 
     /**

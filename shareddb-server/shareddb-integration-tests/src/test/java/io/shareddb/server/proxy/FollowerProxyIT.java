@@ -13,6 +13,7 @@ import io.shareddb.server.access.PeerCredentials;
 import io.shareddb.server.routing.SessionPin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.CallableStatement;
@@ -1152,5 +1153,18 @@ class FollowerProxyIT {
                     .isInstanceOf(SQLException.class);
         }
         assertThat(leaderEngine.value("SELECT COUNT(*) FROM test.t")).isEqualTo("0");
+    }
+
+    @Test
+    void sessionGoesOnAfterResultsThatItsClientReadSlowly() throws Exception {
+        try (RawClient client = RawClient.loggedIn(follower.port())) {
+            client.socket.setReceiveBufferSize(32 << 10);
+            for (int kilobytes = 2000; kilobytes < 6000; kilobytes += 97) {
+                client.send(0, ("\3SELECT REPEAT('x', " + (kilobytes << 10) + ")").getBytes(StandardCharsets.US_ASCII));
+                for (int packet = 0; packet < 5; packet++) { // count, column, EOF, row, EOF
+                    assertThat(client.packet()).isNotNull();
+                }
+            }
+        }
     }
 }
