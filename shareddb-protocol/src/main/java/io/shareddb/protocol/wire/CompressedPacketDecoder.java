@@ -7,6 +7,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 final class CompressedPacketDecoder extends ChannelDuplexHandler {
     static final int PIECE_BYTES = 64 << 10;
 
+    /** After so many inflated bytes the decoder lets the other channels of its event loop run. */
+    private static final int BYTES_PER_TURN = 1 << 20;
+
+    /** A peer that stops in the middle of a packet holds memory for so long. */
+    private static final int STALL_SECONDS = 60;
+
     private final SequenceCounter sequence;
     private final Compression compression;
     private ByteBuf input = Unpooled.EMPTY_BUFFER; // released in discard
@@ -28,7 +36,9 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
     private Compression.@Nullable Decompressor decompressor; // null between packets and in a plain body
     private int bodyLeft; // bytes on the wire
     private int inflatedLeft; // announced bytes that the next handler has not received
+    private long inflatedBytes; // of all packets
     private State state = State.STARVED;
+    private @Nullable Future<?> stall; // runs while a compressed body waits for input
     private boolean requested; // a reader without auto-read has asked for more
 
     private enum State {
@@ -55,7 +65,7 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
             return;
         }
         input = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(ctx.alloc(), input, bytes);
-        if (state != State.DECODING) {
+        if (state == State.STARVED || state == State.PAUSED) {
             decode(ctx);
         }
     }
@@ -73,11 +83,15 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
     public void read(ChannelHandlerContext ctx) {
         requested = !ctx.channel().config().isAutoRead();
         if (state == State.PAUSED) {
-            state = State.RESUMING;
-            ctx.executor().execute(() -> resume(ctx));
+            resumeLater(ctx);
         } else if (state != State.RESUMING) {
             ctx.read();
         }
+    }
+
+    private void resumeLater(ChannelHandlerContext ctx) {
+        state = State.RESUMING;
+        ctx.executor().execute(() -> resume(ctx));
     }
 
     private void resume(ChannelHandlerContext ctx) {
@@ -92,17 +106,29 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
 
     private void decode(ChannelHandlerContext ctx) {
         state = State.DECODING;
+        cancelStall();
         try {
+            long lastByte = inflatedBytes + BYTES_PER_TURN;
             while (state == State.DECODING) {
                 if (!requested && !ctx.channel().config().isAutoRead()) {
                     state = State.PAUSED;
+                } else if (inflatedBytes > lastByte) {
+                    resumeLater(ctx);
                 } else if (!step(ctx) && state == State.DECODING) {
                     state = State.STARVED;
                 }
             }
         } catch (MalformedPacketException e) {
-            discard();
-            ctx.fireExceptionCaught(e);
+            fail(ctx, e);
+        }
+        if (state == State.STARVED && decompressor != null) {
+            stall = ctx.executor()
+                    .schedule(
+                            () -> fail(
+                                    ctx,
+                                    new MalformedPacketException("the rest of a compressed packet did not arrive")),
+                            STALL_SECONDS,
+                            TimeUnit.SECONDS);
         }
         if (!input.isReadable()) {
             input.release();
@@ -140,7 +166,7 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
         }
         sequence.set(number + 1);
         if (inflatedLeft > 0) {
-            decompressor = compression.decompressor(inflatedLeft);
+            decompressor = compression.decompressor();
         }
         return true;
     }
@@ -170,6 +196,7 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
         }
         piece = null;
         inflatedLeft -= count;
+        inflatedBytes += count;
         emit(ctx, out);
         return true;
     }
@@ -184,8 +211,21 @@ final class CompressedPacketDecoder extends ChannelDuplexHandler {
         discard();
     }
 
+    private void fail(ChannelHandlerContext ctx, MalformedPacketException cause) {
+        discard();
+        ctx.fireExceptionCaught(cause);
+    }
+
+    private void cancelStall() {
+        if (stall != null) {
+            stall.cancel(false);
+            stall = null;
+        }
+    }
+
     private void discard() {
         state = State.CLOSED;
+        cancelStall();
         input.release();
         input = Unpooled.EMPTY_BUFFER;
         if (piece != null) {

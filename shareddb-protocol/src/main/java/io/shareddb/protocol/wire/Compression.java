@@ -14,13 +14,8 @@ public interface Compression {
      */
     boolean compress(ByteBuf in, ByteBuf out);
 
-    /**
-     * Begins to decompress the body of one packet. The caller closes the result.
-     *
-     * @param bytes the length before compression that the sender announces, 1 to 2^24 - 1
-     * @throws MalformedPacketException if the algorithm has no memory for a packet of that length now
-     */
-    Decompressor decompressor(int bytes);
+    /** Begins to decompress the body of one packet. The caller closes the result. */
+    Decompressor decompressor();
 
     /** Decompresses one body in pieces, so that a few bytes of input cannot fill the memory. Event loop only. */
     interface Decompressor extends AutoCloseable {
@@ -30,7 +25,7 @@ public interface Compression {
          * {@code out} is direct, and this method does not enlarge it.
          *
          * @return whether the body has ended
-         * @throws MalformedPacketException if the input is not valid for the algorithm
+         * @throws MalformedPacketException if the input is not valid for the algorithm, or memory is short
          */
         boolean decompress(ByteBuf in, ByteBuf out);
 

@@ -60,7 +60,7 @@ final class ZlibCompression implements Compression {
     }
 
     @Override
-    public Decompressor decompressor(int bytes) {
+    public Decompressor decompressor() {
         return new ZlibDecompressor();
     }
 

@@ -33,6 +33,7 @@ class CompressedPacketsTest {
 
     /** All that came out at the application's end. */
     private static ByteBuf received(EmbeddedChannel channel) {
+        channel.runPendingTasks();
         ByteBuf all = Unpooled.buffer();
         for (ByteBuf part = channel.readInbound(); part != null; part = channel.readInbound()) {
             all.writeBytes(part);
@@ -122,7 +123,7 @@ class CompressedPacketsTest {
                 .isTrue();
         assertThat(out.readableBytes()).isLessThan(3000);
         ByteBuf back = Unpooled.buffer(zeros.length + 1);
-        try (Compression.Decompressor decompressor = Compression.zlib().decompressor(zeros.length)) {
+        try (Compression.Decompressor decompressor = Compression.zlib().decompressor()) {
             assertThat(decompressor.decompress(out, back)).isTrue();
         }
         assertThat(ByteBufUtil.getBytes(back)).isEqualTo(zeros);

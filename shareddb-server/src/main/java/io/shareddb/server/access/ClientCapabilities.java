@@ -10,7 +10,6 @@ import static io.shareddb.server.access.ClientCapabilities.Position.TRANSLATED;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.handshake.LoginAttempt;
-import io.shareddb.protocol.handshake.ServerLoginConfig;
 import io.shareddb.protocol.wire.Compression;
 import java.util.EnumMap;
 import java.util.Map;
@@ -129,14 +128,15 @@ public final class ClientCapabilities {
     /**
      * Returns the compression that the client asked for. If it can do both, zlib comes first, as in MySQL.
      *
-     * @param zstdMemory has a permit for each KB that all connections may use for zstd decompression
+     * @param memory has a permit for each KB that all connections may use for decompression
      */
-    public static Optional<Compression> compression(LoginAttempt attempt, Semaphore zstdMemory) {
-        Optional<Compression> zlib = ServerLoginConfig.zlibIfAsked(attempt);
-        boolean zstd = attempt.capabilities().has(Capability.ZSTD_COMPRESSION_ALGORITHM);
-        return zlib.isPresent() || !zstd
-                ? zlib
-                : Optional.of(ZstdCompression.ofLevel(attempt.login().zstdLevel(), zstdMemory));
+    public static Optional<Compression> compression(LoginAttempt attempt, Semaphore memory) {
+        if (attempt.capabilities().has(Capability.COMPRESS)) {
+            return Optional.of(BudgetedCompression.zlib(memory));
+        }
+        return attempt.capabilities().has(Capability.ZSTD_COMPRESSION_ALGORITHM)
+                ? Optional.of(BudgetedCompression.zstd(attempt.login().zstdLevel(), memory))
+                : Optional.empty();
     }
 
     public static boolean isCompressed(Capabilities inUse) {

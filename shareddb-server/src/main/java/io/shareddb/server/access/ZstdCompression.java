@@ -8,30 +8,25 @@ import io.netty.buffer.ByteBufAllocator;
 import io.shareddb.protocol.wire.Compression;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.Semaphore;
 
 /**
  * MySQL's second {@link Compression}. Native code, and so no part of the codec, which needs Netty and SLF4J only. It is
  * loaded when the first client asks for it.
  *
  * @param level 1 to {@value #MAX_LEVEL}
- * @param memory has a permit for each KB of native memory that all connections may use for decompression
  */
-record ZstdCompression(int level, Semaphore memory) implements Compression {
+record ZstdCompression(int level) implements Compression {
     /**
      * Clients may ask for up to 22, which costs a server hundreds of megabytes and gains little in packets of this
      * size.
      */
     private static final int MAX_LEVEL = 6;
 
-    /** The native state of a decompressor, without its window. */
-    private static final int CONTEXT_KB = 400;
-
     private static final ByteBuffer NO_INPUT = ByteBuffer.allocateDirect(1).limit(0);
 
     /** Uses the level that the client asked for, up to {@value #MAX_LEVEL}. */
-    static ZstdCompression ofLevel(int wanted, Semaphore memory) {
-        return new ZstdCompression(Math.max(1, Math.min(MAX_LEVEL, wanted)), memory);
+    static ZstdCompression ofLevel(int wanted) {
+        return new ZstdCompression(Math.max(1, Math.min(MAX_LEVEL, wanted)));
     }
 
     @Override
@@ -57,16 +52,9 @@ record ZstdCompression(int level, Semaphore memory) implements Compression {
         }
     }
 
-    /** The sender chooses the size of the window, which can hold the whole packet. */
     @Override
-    public Decompressor decompressor(int bytes) {
-        int permits = CONTEXT_KB + (bytes >> 10);
+    public Decompressor decompressor() {
         ZstdDecompressCtx context = new ZstdDecompressCtx();
-        if (!memory.tryAcquire(permits)) {
-            context.close();
-            throw new MalformedPacketException("zstd packets in progress have reached the node's limit, which is the"
-                    + " size of its heap; try again, use zlib, or give the node more memory");
-        }
         return new Decompressor() {
             @Override
             public boolean decompress(ByteBuf in, ByteBuf out) {
@@ -76,7 +64,6 @@ record ZstdCompression(int level, Semaphore memory) implements Compression {
             @Override
             public void close() {
                 context.close();
-                memory.release(permits);
             }
         };
     }

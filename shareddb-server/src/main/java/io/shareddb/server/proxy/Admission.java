@@ -91,7 +91,7 @@ final class Admission implements Authenticator {
                 context.config().times().handshake(),
                 1 << 24,
                 attempt ->
-                        ClientCapabilities.compression(attempt, context.memory().zstdKilobytes()));
+                        ClientCapabilities.compression(attempt, context.memory().decompressionKilobytes()));
         ServerLogin.addTo(channel.pipeline(), config, this, context.authWorker(), context.random())
                 .session()
                 .whenComplete((attempt, failure) -> {

@@ -19,7 +19,7 @@ public final class NodeMemory {
     private final long maxRetainedBytes;
     private final AtomicLong retainedBytes = new AtomicLong();
     private final Semaphore stalledResponses;
-    private final Semaphore zstdKilobytes;
+    private final Semaphore decompressionKilobytes;
 
     /** Derives all budgets from {@code heapBytes}, which is also the JVM's default limit of direct memory. */
     public NodeMemory(long heapBytes) {
@@ -27,7 +27,7 @@ public final class NodeMemory {
         this.longStatements = new ByteBudget(heapBytes / 3);
         this.maxRetainedBytes = heapBytes / 4;
         this.stalledResponses = permits(heapBytes / 4 / STALLED_RESPONSE_BYTES);
-        this.zstdKilobytes = permits(heapBytes >> 10);
+        this.decompressionKilobytes = permits(heapBytes / 2 >> 10);
     }
 
     private static Semaphore permits(long count) {
@@ -49,9 +49,9 @@ public final class NodeMemory {
         return stalledResponses;
     }
 
-    /** Returns a permit for each KB of native memory that zstd may use for decompression. */
-    public Semaphore zstdKilobytes() {
-        return zstdKilobytes;
+    /** Returns a permit for each KB that unfinished compressed packets may hold. */
+    public Semaphore decompressionKilobytes() {
+        return decompressionKilobytes;
     }
 
     long maxRetainedBytes() {

@@ -54,7 +54,7 @@ class ZstdCompressionTest {
     @Test
     void longPacketComesBackInPieces() {
         byte[] text = "0123456789".repeat(1_000_000).getBytes(StandardCharsets.US_ASCII);
-        Compression compression = ZstdCompression.ofLevel(3, memory);
+        Compression compression = BudgetedCompression.zstd(3, memory);
         ByteBuf packed = Unpooled.buffer();
         compression.compress(Unpooled.wrappedBuffer(text), packed);
         assertThat(decode(compression, packed, text.length)).isEqualTo(text);
@@ -62,16 +62,19 @@ class ZstdCompressionTest {
 
     @Test
     void packetsBeyondTheNodesMemoryAreRefused() {
-        Compression compression = ZstdCompression.ofLevel(3, memory);
-        Compression.Decompressor first = compression.decompressor(15 << 20);
-        assertThatThrownBy(() -> compression.decompressor(15 << 20)).hasMessageContaining("the node's limit");
-        first.close();
+        Compression compression = BudgetedCompression.zstd(3, memory);
+        ByteBuf packed = Unpooled.buffer();
+        compression.compress(Unpooled.wrappedBuffer(new byte[15 << 20]), packed);
+        memory.acquireUninterruptibly(MEMORY_KB / 2);
+        assertThatThrownBy(() -> decode(compression, packed, 15 << 20))
+                .hasMessageContaining("half of the operator's heap");
+        memory.release(MEMORY_KB / 2);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {-1, 0, 1, 3, 6, 22, 255})
     void bytesComeBackAtEveryLevelThatAClientMayAskFor(int level) {
-        Compression compression = ZstdCompression.ofLevel(level, memory);
+        Compression compression = BudgetedCompression.zstd(level, memory);
         ByteBuf out = Unpooled.buffer().writeByte(7);
         assertThat(compression.compress(Unpooled.wrappedBuffer(TEXT), out)).isTrue();
         assertThat(out.readableBytes()).isLessThan(200);
@@ -82,13 +85,13 @@ class ZstdCompressionTest {
     void whatWouldNotBeShorterIsNotCompressed() {
         byte[] noise = new byte[1000];
         new Random(1).nextBytes(noise);
-        assertThat(ZstdCompression.ofLevel(3, memory).compress(Unpooled.wrappedBuffer(noise), Unpooled.buffer()))
+        assertThat(BudgetedCompression.zstd(3, memory).compress(Unpooled.wrappedBuffer(noise), Unpooled.buffer()))
                 .isFalse();
     }
 
     @Test
     void cutOrChangedOrMisnamedIsRefused() {
-        Compression compression = ZstdCompression.ofLevel(3, memory);
+        Compression compression = BudgetedCompression.zstd(3, memory);
         ByteBuf packed = Unpooled.buffer();
         compression.compress(Unpooled.wrappedBuffer(TEXT), packed);
         for (int cut = 0; cut < packed.readableBytes(); cut++) {
