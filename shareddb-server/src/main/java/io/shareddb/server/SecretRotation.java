@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Completes a change of {@code CLUSTER_SECRET}. When all reachable members use the same secret, the leader encrypts the
- * stored data with it and publishes an event, once. Thread-safe.
+ * stored data with it and publishes an event. Thread-safe.
  *
  * <p>The first and the second round of a change look alike: all nodes have two secrets and agree on the current one.
  * Each node therefore stores the fingerprint of the secret that it last saw in force.
@@ -22,12 +22,17 @@ final class SecretRotation implements AutoCloseable {
     private static final String DOCUMENT = "secret-fingerprint";
     private static final int POLL_SECONDS = 5;
 
+    /** After so many polls a follower assumes that a leader has published the event, and will not repeat it. */
+    private static final int FOLLOWER_POLLS = 12;
+
     private final String fingerprint;
     private final String document;
     private final StateStore store;
     private final Cluster cluster;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("secret-rotation", true));
+
+    private long agreedPolls; // in a row; the polling thread only
 
     /** The cluster as a rotation needs it. All methods may block. */
     interface Cluster {
@@ -50,12 +55,13 @@ final class SecretRotation implements AutoCloseable {
         this.cluster = cluster;
     }
 
-    /** Polls in the background if the node has two secrets. Otherwise it notes its only secret as the one in force. */
+    /** Polls in the background if the node has two secrets. A node's only or first secret is the one in force. */
     void start(boolean twoSecrets) {
+        if (twoSecrets ? store.read(DOCUMENT).isEmpty() : !isInForce()) {
+            store.write(DOCUMENT, document);
+        }
         if (twoSecrets) {
             var unused = thread.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
-        } else if (!isInForce()) {
-            store.write(DOCUMENT, document);
         }
     }
 
@@ -66,10 +72,15 @@ final class SecretRotation implements AutoCloseable {
     /** Runs one step. A node with the old secret may still write, so the leader repeats the encryption. */
     void poll() {
         try {
-            if (cluster.leads() && cluster.peerFingerprints().stream().allMatch(fingerprint::equals)) {
+            boolean agreed = cluster.peerFingerprints().stream().allMatch(fingerprint::equals);
+            agreedPolls = agreed ? agreedPolls + 1 : 0;
+            boolean leads = cluster.leads();
+            if (agreed && leads) {
                 cluster.reencrypt();
-                if (!isInForce()) {
-                    store.write(DOCUMENT, document);
+            }
+            if (agreed && (leads || agreedPolls >= FOLLOWER_POLLS) && !isInForce()) {
+                store.write(DOCUMENT, document);
+                if (leads) {
                     cluster.announce();
                 }
             }
