@@ -42,6 +42,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -147,6 +148,7 @@ public final class MySqlProxy implements AutoCloseable {
                 new FailedLogins(System::nanoTime),
                 new BinlogReaders(),
                 new AuthWorker(authExecutor),
+                checker(),
                 random);
         EventLoopGroup loops = EventLoops.start(config.eventLoops(), "proxy");
         context.idle().start(loops);
@@ -168,6 +170,12 @@ public final class MySqlProxy implements AutoCloseable {
                     context.config().limits().maxConnections(),
                     EventLoops.kind(loops));
         }
+    }
+
+    /** One thread bounds the heap that checks take. The budget of long statements bounds the queue. */
+    private static Executor checker() {
+        return new ThreadPoolExecutor(
+                0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("proxy-check", true));
     }
 
     private static Channel bind(ProxyContext context, EventLoopGroup loops) throws IOException {

@@ -114,7 +114,8 @@ final class LongStatement {
         }
         state = State.CHECKING;
         CharSequence text = packets.text(textOffset);
-        var unused = CompletableFuture.supplyAsync(() -> check.check(text))
+        var unused = CompletableFuture.supplyAsync(
+                        () -> check.check(text), session.context().checker())
                 .whenCompleteAsync(this::checked, session.channel().eventLoop());
     }
 

@@ -4,6 +4,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.replication.engine.StatementPolicy;
 import io.shareddb.replication.engine.parser.ClientCharset;
 import io.shareddb.replication.engine.parser.DefinitionText;
+import io.shareddb.replication.engine.parser.TextTooLargeException;
 import io.shareddb.server.error.ProxyErrors;
 import io.shareddb.server.routing.Statement;
 import io.shareddb.server.routing.StatementClassifier;
@@ -48,8 +49,12 @@ record LongStatementCheck(
         if (TrackerChange.isNamedIn(sql, backslashEscapes)) {
             return Optional.of(TrackerChange.REFUSAL);
         }
-        return DefinitionText.hasOpenAlter(sql, backslashEscapes)
-                ? Optional.of(OPEN_ALTER)
-                : policy.get().refuse(sql, backslashEscapes);
+        try {
+            return DefinitionText.hasOpenAlter(sql, backslashEscapes)
+                    ? Optional.of(OPEN_ALTER)
+                    : policy.get().refuse(sql, backslashEscapes);
+        } catch (TextTooLargeException e) {
+            return Optional.of(OPEN_ALTER);
+        }
     }
 }

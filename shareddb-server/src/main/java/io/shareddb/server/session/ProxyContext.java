@@ -15,6 +15,7 @@ import io.shareddb.server.proxy.config.ProxyMetrics;
 import io.shareddb.server.routing.StatementShapes;
 import io.shareddb.server.statistics.StatementStatistics;
 import java.security.SecureRandom;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -43,6 +44,7 @@ public record ProxyContext(
         FailedLogins failedLogins,
         BinlogReaders binlogReaders,
         AuthWorker authWorker,
+        Executor checker,
         SecureRandom random) {
     /** As it is now. */
     public ProxyConfig config() {

@@ -62,4 +62,13 @@ class ReadOnlyRulesTest {
     void whatMayChangeSomethingIsNot(String sql) {
         assertThat(ReadOnlyRules.allow(sql, true)).isFalse();
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.0", ".5", "1e0", "1.e-3", "\\N"})
+    void keywordDirectlyBehindALiteralIsSeen(String literal) {
+        assertThat(ReadOnlyRules.allow("SELECT " + literal + "INTO OUTFILE 'x'", true))
+                .isFalse();
+        assertThat(ReadOnlyRules.allow("SELECT t.0into, " + literal + " FROM t", true))
+                .isTrue();
+    }
 }

@@ -112,6 +112,7 @@ public record AlterTable(
         if (tokens.is(from, "ADD") && tokens.isSymbol(name, '(')) {
             for (int next = name + 1; next < to; next = tokens.endOfItem(next) + 1) {
                 items.add(added(tokens, next, Math.min(tokens.endOfItem(next), to), conditional, settings));
+                TextTooLargeException.check(items.size(), MAX_ITEMS, "changes in one statement");
             }
         } else if (tokens.is(from, "ADD")) {
             items.add(added(tokens, name, to, conditional, settings));
@@ -121,7 +122,8 @@ public record AlterTable(
                     && !tokens.get(name).upper().equals(tokens.get(name + 1).upper());
             if ((redefines && !renames) || tokens.is(from, "ALTER")) {
                 DefaultExpression value = NewColumn.defaultIn(tokens, name, to, settings);
-                items.replaceAll(item -> withDefault(item, tokens.get(name).text(), value));
+                String column = tokens.get(name).text();
+                items.replaceAll(item -> withDefault(item, column, value));
             }
             boolean numbers = redefines && numbers(tokens, name + (tokens.is(from, "CHANGE") ? 2 : 1), to);
             items.add(new Item(

@@ -46,7 +46,7 @@ public record DefinitionScope(Kind kind, List<String> tables) {
 
     /** Of {@code sql}, which ran in {@code database}. */
     public static DefinitionScope of(String database, String sql) {
-        StatementTokens tokens = new StatementTokens(sql, true);
+        StatementTokens tokens = new StatementTokens(sql, true).unlimited();
         int at = tokens.is(1, "STATEMENT") ? find(tokens, 0, Set.of("FOR")) + 1 : 0;
         String verb = tokens.get(at).upper();
         if (!VERBS.contains(verb)) {

@@ -17,6 +17,7 @@ import java.util.Set;
  */
 public final class RuleBasedStatementPolicy implements StatementPolicy {
     private static final String OPERATOR = EngineAccess.OPERATOR.toUpperCase(Locale.ROOT);
+    private static final int MAX_REREADS = 8;
     private static final int MAX_LOCALS = 4096;
     private static final int MAX_DYNAMIC_CHARS = 2 << 20;
     private static final int MAX_NESTING = 4; // of EXECUTE IMMEDIATE in itself
@@ -115,6 +116,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
         private boolean parameter; // a name or mode of one comes next
         private int depth; // of parentheses in the header of a routine
         private boolean operatorNamed;
+        private long rereadChars;
 
         Reading(SqlTokens tokens, boolean backslashEscapes, int nesting) {
             this.tokens = tokens;
@@ -128,8 +130,18 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 if (found.isPresent()) {
                     return found;
                 }
+                if (rereadChars > MAX_REREADS * (tokens.textLength() + 1000L)) {
+                    return Optional.of(new Refusal(
+                            "this text", "it is too ambiguous to be checked; send its statements one by one"));
+                }
             }
             return Optional.empty();
+        }
+
+        /** Ends a look ahead. Valid SQL needs few, and the limit keeps any other text from taking quadratic time. */
+        private void returnTo(int mark) {
+            rereadChars += tokens.mark() - mark;
+            tokens.returnTo(mark);
         }
 
         private Optional<Refusal> atToken() {
@@ -237,7 +249,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 addLocal(tokens.upperName());
                 tokens.advance();
             } while (tokens.isSymbol(','));
-            tokens.returnTo(mark);
+            returnTo(mark);
             return Optional.empty();
         }
 
@@ -256,7 +268,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 }
             }
             String word = tokens.kind() == Kind.WORD ? tokens.upperName() : "";
-            tokens.returnTo(mark);
+            returnTo(mark);
             return word;
         }
 
@@ -308,7 +320,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                     if (second.equals(RefusalTable.PERSIST) && resetsOwn()) {
                         second = "";
                     }
-                    tokens.returnTo(mark);
+                    returnTo(mark);
                     if (refused.goesOnWith(second)) {
                         String shown = !refused.second().contains(second) || second.equals(RefusalTable.TEXT)
                                 ? word
@@ -360,7 +372,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 text.append(tokens.text());
                 tokens.advance();
             }
-            tokens.returnTo(mark);
+            returnTo(mark);
             return text.length() == 0 || nesting >= MAX_NESTING
                     ? Optional.empty()
                     : refuse(text.toString(), backslashEscapes, nesting + 1);
@@ -374,7 +386,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             int mark = tokens.mark();
             boolean forStatement = tokens.advance() == Kind.WORD && tokens.is("STATEMENT");
             if (!forStatement) {
-                tokens.returnTo(mark);
+                returnTo(mark);
             }
             do {
                 mark = tokens.mark();
@@ -382,8 +394,11 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 if (operatorNamed) { // SET PASSWORD FOR
                     return Optional.of(onOperator());
                 }
+                if (variable.isEmpty() && tokens.isSymbol(',')) {
+                    continue; // SET NAMES and SET CHARACTER SET have no equals sign
+                }
                 if (variable.isEmpty()) {
-                    tokens.returnTo(mark);
+                    returnTo(mark);
                     return Optional.empty();
                 }
                 Optional<Refusal> refused = table.variable(variable).flatMap(this::refusedValue);
@@ -430,7 +445,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             tokens.advance();
             boolean alone =
                     tokens.kind() == Kind.END || tokens.isSymbol(',') || tokens.isSymbol(';') || tokens.is("FOR");
-            tokens.returnTo(mark);
+            returnTo(mark);
             return alone && variable.allowed().contains(value)
                     ? Optional.empty()
                     : Optional.of(new Refusal("SET " + variable.name().toLowerCase(Locale.ROOT), variable.reason()));

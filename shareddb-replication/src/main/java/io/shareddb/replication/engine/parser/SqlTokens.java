@@ -33,6 +33,8 @@ public final class SqlTokens {
     private @Nullable BitSet commentEnds; // offsets that close executable comments; null while there was none
     private boolean inExecutableComment; // at the offset "scanned"
     private int scanned; // comments before this offset are known, also after returnTo
+    private int numberBegin; // of the last literal with a fraction or an exponent
+    private int numberEnd;
     private int next;
     private int begin; // of the token, quotes included
     private Kind kind = Kind.END;
@@ -88,9 +90,13 @@ public final class SqlTokens {
             return Kind.END;
         }
         char c = sql.charAt(next);
+        if (c == '.' || isDigit(c)) {
+            noteNumber();
+        }
         if (isWord(c)) {
+            int limit = next >= numberBegin && next < numberEnd ? numberEnd : sql.length();
             start = next;
-            while (next < sql.length() && isWord(sql.charAt(next))) {
+            while (next < limit && isWord(sql.charAt(next))) {
                 next++;
             }
             end = next;
@@ -108,11 +114,44 @@ public final class SqlTokens {
             case '@' -> readVariable();
             default -> {
                 start = next;
-                next++;
+                next += c == '\\' && peek(1) == 'N' ? 2 : 1; // NULL, which a keyword may follow directly
                 end = next;
                 yield Kind.SYMBOL;
             }
         };
+    }
+
+    /** Engines end a literal with a fraction or an exponent at its last digit, so {@code 1.0INTO} has a keyword. */
+    private void noteNumber() {
+        char before = next == 0 ? 0 : sql.charAt(next - 1);
+        if ((next >= numberBegin && next < numberEnd)
+                || before == '.'
+                || (peek(0) == '.' && (before == '`' || isWord(before)))) {
+            return; // inside the literal, or inside a qualified name
+        }
+        int whole = digitsFrom(0);
+        int length = peek(whole) == '.' ? digitsFrom(whole + 1) : whole;
+        int sign = peek(length + 1) == '+' || peek(length + 1) == '-' ? 1 : 0;
+        boolean hasDigits = whole > 0 || length > 1;
+        if (hasDigits && upperAscii(peek(length)) == 'E' && isDigit(peek(length + 1 + sign))) {
+            length = digitsFrom(length + 1 + sign);
+        }
+        if (hasDigits && length > whole) {
+            numberBegin = next;
+            numberEnd = next + length;
+        }
+    }
+
+    private int digitsFrom(int ahead) {
+        int at = ahead;
+        while (isDigit(peek(at))) {
+            at++;
+        }
+        return at;
+    }
+
+    private static boolean isDigit(char c) {
+        return c >= '0' && c <= '9';
     }
 
     private Kind readVariable() {
@@ -247,6 +286,10 @@ public final class SqlTokens {
 
     static char upperAscii(char c) {
         return c >= 'a' && c <= 'z' ? (char) (c - 32) : c;
+    }
+
+    int textLength() {
+        return sql.length();
     }
 
     /** Returns the length of the present token, without its quotes. */

@@ -2,12 +2,10 @@ package io.shareddb.replication.engine.parser;
 
 import io.shareddb.replication.engine.parser.SqlTokens.Kind;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * All tokens of a text with their places, for statements of which parts are replaced. Beyond the last one there are
- * only ends. Immutable.
+ * only ends. Not thread-safe.
  */
 final class StatementTokens {
     /** A view of one token, which copies its text only on request. */
@@ -53,11 +51,15 @@ final class StatementTokens {
         }
     }
 
+    /** Valid SQL needs a fraction of these. Other text could take quadratic time on an event loop. */
+    private static final int MAX_STEPS_PER_TOKEN = 200;
+
     private static final Kind[] KINDS = Kind.values();
 
     private final String sql;
     private final boolean backslashEscapes;
     private final TokenIndex tokens;
+    private long stepsLeft;
 
     @SuppressWarnings("EnumOrdinal") // the index lives in memory only
     StatementTokens(String sql, boolean backslashEscapes) {
@@ -68,13 +70,24 @@ final class StatementTokens {
         while (source.advance() != Kind.END) {
             tokens.add(source.kind().ordinal(), source.begin(), source.mark());
         }
+        this.stepsLeft = MAX_STEPS_PER_TOKEN * (tokens.size() + 10_000L);
+    }
+
+    /** Lifts the limit of steps, for a statement that an engine has executed. */
+    StatementTokens unlimited() {
+        stepsLeft = Long.MAX_VALUE;
+        return this;
     }
 
     int size() {
         return tokens.size();
     }
 
+    /** @throws TextTooLargeException if the text has been read too often */
     Token get(int index) {
+        if (--stepsLeft < 0) {
+            throw new TextTooLargeException("it needs too much analysis");
+        }
         return index >= 0 && index < tokens.size()
                 ? new Token(KINDS[tokens.kind(index)], tokens.begin(index), tokens.end(index))
                 : new Token(Kind.END, sql.length(), sql.length());
@@ -158,10 +171,13 @@ final class StatementTokens {
 
     /** The tokens with single spaces between them, and {@code x} for all that is quoted. */
     String code(int from, int to) {
-        return IntStream.range(from, to)
-                .mapToObj(this::get)
-                .map(token -> token.kind() == Kind.WORD || token.kind() == Kind.SYMBOL ? token.text() : "x")
-                .collect(Collectors.joining(" "));
+        StringBuilder code = new StringBuilder();
+        for (int at = from; at < to; at++) {
+            Token token = get(at);
+            code.append(at > from ? " " : "")
+                    .append(token.kind() == Kind.WORD || token.kind() == Kind.SYMBOL ? token.text() : "x");
+        }
+        return code.toString();
     }
 
     /** Where the text of these tokens ends, with the end of an executable comment that begins among them. */

@@ -5,7 +5,7 @@ public final class TextTooLargeException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final int MAX_CHARS = 6 << 20;
 
-    private TextTooLargeException(String message) {
+    TextTooLargeException(String message) {
         super(message);
     }
 

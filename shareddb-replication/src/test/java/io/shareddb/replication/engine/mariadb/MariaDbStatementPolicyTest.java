@@ -1,16 +1,20 @@
 package io.shareddb.replication.engine.mariadb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.replication.engine.StatementPolicy;
 import io.shareddb.replication.engine.StatementPolicy.Refusal;
+import io.shareddb.replication.engine.parser.DefinitionText;
 import io.shareddb.replication.engine.parser.RefusalTableCheck;
+import io.shareddb.replication.engine.parser.TextTooLargeException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MariaDbStatementPolicyTest {
@@ -20,6 +24,10 @@ class MariaDbStatementPolicyTest {
     @ValueSource(
             strings = {
                 "KILL 17",
+                "SET NAMES utf8mb4, skip_replication = 1",
+                "SET CHARACTER SET latin1, GLOBAL sync_binlog = 0",
+                "SET STATEMENT max_statement_time=0.0FOR STOP SLAVE",
+                "SET STATEMENT max_statement_time=1e+0FOR STOP SLAVE",
                 "SELECT 2*/* it's */3; RESET MASTER",
                 "SELECT 1; KILL QUERY 17",
                 "/*!40000 KILL QUERY 17 */",
@@ -242,5 +250,20 @@ class MariaDbStatementPolicyTest {
         assertThat(policy.refuse(bytes, true)).isEqualTo(ofText);
         assertThat(bytes.readerIndex()).isEqualTo(2);
         return ofText;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DO SET ", "DO CREATE DEFINER "})
+    void textThatWouldTakeQuadraticTimeIsRefused(String words) {
+        assertThat(refuse("/* binlog */ " + words.repeat(200_000))).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"CREATE; | IF;", "CREATE; | DROP TABLE (;", "ALTER TABLE t ADD ( | a,"})
+    void definitionsThatWouldTakeTooMuchTimeOrMemoryAreRefused(String head, String repeated) {
+        assertThatThrownBy(() -> DefinitionText.of(head + repeated.repeat(20_000) + "a)", true))
+                .isInstanceOf(TextTooLargeException.class);
     }
 }
