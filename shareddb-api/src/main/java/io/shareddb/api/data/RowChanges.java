@@ -177,6 +177,10 @@ final class RowChanges {
                     current.set(
                             columns.get(i).name(), Values.json(columns.get(i).form(), row.getBytes(i + 1)));
                 }
+                if (row.next()) {
+                    throw new ProblemException(Problem.conflict(
+                            String.join(",", key.values()) + ": several rows show this key; change them with SQL"));
+                }
                 return current;
             }
         }

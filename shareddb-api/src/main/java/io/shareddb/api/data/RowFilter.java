@@ -55,10 +55,8 @@ record RowFilter(TableStructure.Field column, Operator operator, String value) {
     }
 
     String condition() {
-        String name = Sql.name(column.name());
-        // A FLOAT is shown with six digits, and no DOUBLE with these digits equals it.
-        boolean rounded = column.type().startsWith("float") && operator.compareTo(Operator.LE) <= 0;
-        return String.format(Locale.ROOT, operator.sql, rounded ? "CAST(CAST(" + name + " AS CHAR) AS DOUBLE)" : name);
+        boolean compares = operator.compareTo(Operator.LE) <= 0;
+        return String.format(Locale.ROOT, operator.sql, compares ? RowKey.asShown(column) : Sql.name(column.name()));
     }
 
     /** Fills the condition's place, if it has one; returns the next one. */

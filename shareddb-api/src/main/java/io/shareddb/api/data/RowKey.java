@@ -41,7 +41,13 @@ record RowKey(List<TableStructure.Field> columns, List<String> values) {
 
     /** A condition with a place for each value. */
     String condition() {
-        return columns.stream().map(column -> Sql.name(column.name()) + " = ?").collect(Collectors.joining(" AND "));
+        return columns.stream().map(column -> asShown(column) + " = ?").collect(Collectors.joining(" AND "));
+    }
+
+    /** Returns a column for comparisons. A {@code FLOAT} is shown with six digits, and no other number equals it. */
+    static String asShown(TableStructure.Field column) {
+        String name = Sql.name(column.name());
+        return column.type().startsWith("float") ? "CAST(CAST(" + name + " AS CHAR) AS DOUBLE)" : name;
     }
 
     /** Fills the condition's places from {@code index} on; returns the one behind them. */

@@ -16,6 +16,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,10 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
     private static final Set<String> UNSUITABLE = Set.of(
             "enum", "set", "tinytext", "text", "mediumtext", "longtext", "tinyblob", "blob", "mediumblob", "longblob");
 
-    /**
-     * From an address.
+    /** The API's sessions sort by 16 KB of a value, which is enough for 999 characters in any collation. */
+    private static final Pattern LONG_STRING = Pattern.compile("var(?:char|binary)\\(\\d{4}");
+
+    /** From an address.
      *
      * @param sort name of a column, behind a minus if the last row is to come first; empty for the key
      */
@@ -66,7 +69,8 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
         return !table.key().isEmpty()
                 && columns.stream()
                         .allMatch(column -> (column.form().isOrdered() || column.form() == ColumnForm.BINARY)
-                                && !UNSUITABLE.contains(column.type().split("[( ]", 2)[0]));
+                                && !UNSUITABLE.contains(column.type().split("[( ]", 2)[0])
+                                && !LONG_STRING.matcher(column.type()).lookingAt());
     }
 
     /** Returns the expressions that a query selects behind the table's columns, for {@link #place}. */

@@ -1,5 +1,6 @@
 package io.shareddb.api.history;
 
+import io.shareddb.protocol.binlog.row.ColumnTypeName;
 import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import java.sql.Connection;
@@ -15,34 +16,38 @@ import java.util.Map;
  * What matters of a table's present definition when its rows are reverted.
  *
  * @param columns names in order
+ * @param types the type of each column, in the form of {@link ColumnTypeName} for numbers and times
  * @param generated names of the columns that the engine computes
  * @param cascades foreign keys that change other rows along with this table's
  * @param charsets the name of the character set of each collation that the table had then
  */
 record CurrentTable(
         List<String> columns,
+        List<String> types,
         List<String> generated,
         boolean hasTriggers,
         boolean transactional,
         List<Cascade> cascades,
         Map<Integer, String> charsets) {
     private static final String COLUMNS =
-            "SELECT column_name FROM information_schema.columns WHERE table_schema=? AND table_name=?";
+            "SELECT column_name, IF(column_type REGEXP '^(decimal|time|datetime|float|double)', column_type, data_type)"
+                    + " FROM information_schema.columns WHERE table_schema=? AND table_name=?";
     private static final String TRIGGERS =
             "SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema=? AND event_object_table=?";
     private static final String INNODB =
             "SELECT 1 FROM information_schema.tables WHERE table_schema=? AND table_name=? AND engine='InnoDB'";
-    private static final String CASCADES =
-            "SELECT constraint_schema, table_name, constraint_name FROM information_schema.referential_constraints"
-                    + " WHERE unique_constraint_schema=? AND referenced_table_name=?"
-                    + " AND (delete_rule IN ('CASCADE', 'SET NULL') OR update_rule = 'SET NULL')";
+    private static final String CASCADES = "SELECT constraint_schema, table_name, constraint_name, update_rule"
+            + " FROM information_schema.referential_constraints"
+            + " WHERE unique_constraint_schema=? AND referenced_table_name=?"
+            + " AND (delete_rule IN ('CASCADE', 'SET NULL') OR update_rule = 'SET NULL')";
     private static final String KEY_COLUMNS =
             "SELECT column_name, referenced_column_name FROM information_schema.key_column_usage"
                     + " WHERE table_schema=? AND table_name=? AND constraint_name=?"
                     + " AND referenced_column_name IS NOT NULL";
 
     /** A foreign key whose {@code columns} refer to the {@code referenced} ones of this table. */
-    record Cascade(String database, String table, List<String> columns, List<String> referenced) {}
+    record Cascade(
+            String database, String table, List<String> columns, List<String> referenced, boolean nullsOnUpdate) {}
 
     /** The account of {@code catalog} must see everything: engines hide triggers from others. */
     static CurrentTable read(Connection catalog, TableMapEvent then) throws SQLException {
@@ -50,10 +55,17 @@ record CurrentTable(
         List<Cascade> cascades = new ArrayList<>();
         for (List<String> key : rows(catalog, CASCADES, name)) {
             List<List<String>> pairs = rows(catalog, KEY_COLUMNS, key.get(0), key.get(1), key.get(2));
-            cascades.add(new Cascade(key.get(0), key.get(1), column(pairs, 0), column(pairs, 1)));
+            cascades.add(new Cascade(
+                    key.get(0),
+                    key.get(1),
+                    column(pairs, 0),
+                    column(pairs, 1),
+                    key.get(3).equals("SET NULL")));
         }
+        List<List<String>> columns = rows(catalog, COLUMNS + " ORDER BY ordinal_position", name);
         return new CurrentTable(
-                column(rows(catalog, COLUMNS + " ORDER BY ordinal_position", name), 0),
+                column(columns, 0),
+                column(columns, 1),
                 column(rows(catalog, COLUMNS + " AND generation_expression<>''", name), 0),
                 !rows(catalog, TRIGGERS, name).isEmpty(),
                 !rows(catalog, INNODB, name).isEmpty(),

@@ -245,8 +245,11 @@ final class Reversal {
 
     /** Notes the outcome of one change, and tells whether its row is written. */
     private boolean count(ExactChange change, List<Conflict> found) throws SQLException {
-        if (change.change().kind() == Kind.DELETE && change.foreignKeyChecks()) {
-            table(change.table()).current().cascades().forEach(key -> cascaded.add(key.database() + "." + key.table()));
+        List<@Nullable Object> before = change.change().before();
+        if (before != null && change.foreignKeyChecks()) {
+            table(change.table())
+                    .cascades(before, change.change().after())
+                    .forEach(key -> cascaded.add(key.database() + "." + key.table()));
         }
         found.stream().limit(Math.max(0, MOST_CONFLICTS - conflicts.size())).forEach(conflicts::add);
         boolean written = found.isEmpty() || onConflict == OnConflict.OVERWRITE;

@@ -2,6 +2,7 @@ package io.shareddb.api.history;
 
 import io.shareddb.api.history.Reversal.Conflict;
 import io.shareddb.api.http.ProblemException;
+import io.shareddb.protocol.binlog.row.ColumnTypeName;
 import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowImage;
 import io.shareddb.protocol.binlog.row.RowValue;
@@ -49,6 +50,8 @@ final class RevertedTable {
 
     /** Engines log the hidden columns of long unique keys and of indexes on expressions. */
     private static final Pattern HIDDEN = Pattern.compile("DB_ROW_HASH_\\d+|!hidden!.*");
+
+    private static final Pattern ROUNDED = Pattern.compile("decimal|time|datetime|float|double");
 
     private final Connection connection;
     private final TableMapEvent table;
@@ -106,10 +109,34 @@ final class RevertedTable {
         boolean same = current.hasTriggers()
                 ? then.equals(current.columns())
                 : Set.copyOf(then).equals(Set.copyOf(current.columns()));
+        if (!same
+                && then.containsAll(List.of("row_start", "row_end"))
+                && !current.columns().contains("row_end")) {
+            throw refused.apply(table.name() + " is system-versioned; read its former rows with FOR SYSTEM_TIME");
+        }
         if (!same) {
             throw refused.apply(table.name() + " is gone, or has other columns now than then");
         }
+        if (!current.transactional()) {
+            requireSamePrecision(table, current, refused);
+        }
         return new RevertedTable(connection, table, current, refused);
+    }
+
+    /** Engines round numbers and times without an error, and a table without transactions would keep the result. */
+    private static void requireSamePrecision(
+            TableMapEvent table, CurrentTable current, Function<String, ProblemException> refused) {
+        for (RowColumn column : table.columns()) {
+            int position = current.columns().indexOf(column.name());
+            String then = ColumnTypeName.of(column).split(" ", 2)[0];
+            String now = position < 0 ? then : current.types().get(position).split(" ", 2)[0];
+            if (ROUNDED.matcher(then).lookingAt()
+                    && !then.equals(now)
+                    && !(then.matches("float|double") && now.startsWith(then))) {
+                throw refused.apply(table.name() + " has no transactions, and its column " + column.name()
+                        + " has changed from " + then + " to " + now);
+            }
+        }
     }
 
     CurrentTable current() {
@@ -131,8 +158,8 @@ final class RevertedTable {
             if (added <= 0) {
                 Optional<List<Conflict>> present = compare(after, table.key().isEmpty() ? -added : 0);
                 conflicts.addAll(present.orElseGet(() -> List.of(conflict(after, "the row is gone"))));
-                if (before == null && present.isPresent()) {
-                    conflicts.addAll(dependents(after, changedTables));
+                if (present.isPresent()) {
+                    conflicts.addAll(dependents(after, before, changedTables));
                 }
             }
         } else if (before != null
@@ -191,8 +218,8 @@ final class RevertedTable {
         } else if (present.isPresent()) {
             conflicts.add(conflict(sought, "the row is there again"));
         }
-        if (before == null && present.isPresent()) {
-            conflicts.addAll(dependents(sought, Set.of()));
+        if (after != null && present.isPresent()) {
+            conflicts.addAll(dependents(after, before, Set.of()));
         }
         // Without a key, a row that is gone cannot be told from one that has changed.
         boolean beyondReach = present.isEmpty()
@@ -261,10 +288,26 @@ final class RevertedTable {
         }
     }
 
-    /** Rows that the engine would silently delete or change along with {@code row}. */
-    private List<Conflict> dependents(List<@Nullable Object> row, Set<String> skippedTables) throws SQLException {
+    /** Returns the foreign keys by which the engine deletes or nulls other rows if {@code from} becomes {@code to}. */
+    List<CurrentTable.Cascade> cascades(List<@Nullable Object> from, @Nullable List<@Nullable Object> to) {
+        return current.cascades().stream()
+                .filter(key -> to == null
+                        || (key.nullsOnUpdate()
+                                && IntStream.range(0, from.size())
+                                        .anyMatch(column -> key.referenced()
+                                                        .contains(table.columns()
+                                                                .get(column)
+                                                                .name())
+                                                && !Objects.equals(from.get(column), to.get(column)))))
+                .toList();
+    }
+
+    /** Finds the rows that the engine would silently delete or null if {@code row} became {@code to}. */
+    private List<Conflict> dependents(
+            List<@Nullable Object> row, @Nullable List<@Nullable Object> to, Set<String> skippedTables)
+            throws SQLException {
         List<Conflict> conflicts = new ArrayList<>();
-        for (CurrentTable.Cascade cascade : current.cascades()) {
+        for (CurrentTable.Cascade cascade : cascades(row, to)) {
             if (skippedTables.contains(cascade.database() + "." + cascade.table())) {
                 continue;
             }

@@ -144,7 +144,9 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         properties.setProperty("connectTimeout", "10000");
         properties.setProperty("connectionCollation", "utf8mb4_general_ci"); // which all engines have
         properties.setProperty("characterSetResults", "UTF-8"); // otherwise each column comes in its own character set
-        properties.setProperty("sessionVariables", InternalSessions.NO_LIMITS.replace(" ", ""));
+        properties.setProperty(
+                "sessionVariables",
+                InternalSessions.NO_LIMITS.replace(" ", "") + ",max_sort_length=16384,sort_buffer_size=2097152");
         // Statements reach the engine as they are, and values come as the engine writes them, row by row.
         properties.setProperty("defaultFetchSize", String.valueOf(Integer.MIN_VALUE));
         properties.setProperty("netTimeoutForStreamingResults", "0"); // a statement more before each one

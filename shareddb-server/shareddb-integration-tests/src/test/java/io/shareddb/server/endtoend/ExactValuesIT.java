@@ -60,15 +60,18 @@ class ExactValuesIT {
             DATETIME(3)  | 20200101100000.5 | DATETIME
             """)
     void undoIsRefusedIfTheColumnNoLongerHoldsTheValue(String before, String value, String after) throws Exception {
-        db.execute(
-                "CREATE TABLE t (id INT PRIMARY KEY, v " + before + ")",
-                "INSERT INTO t VALUES (1, " + value + ")",
-                "DELETE FROM t");
-        String seq = db.seq();
-        db.execute("ALTER TABLE t MODIFY v " + after);
-        db.seq();
-        assertThat(db.undo(seq, false).status()).isEqualTo(409);
-        assertThat(db.column("SELECT id FROM t")).isEmpty();
+        for (String engine : List.of("InnoDB", "MyISAM")) {
+            db.execute(
+                    "CREATE TABLE t (id INT PRIMARY KEY, v " + before + ") ENGINE=" + engine,
+                    "INSERT INTO t VALUES (1, " + value + ")",
+                    "DELETE FROM t WHERE id = 1");
+            String seq = db.seq();
+            db.execute("ALTER TABLE t MODIFY v " + after);
+            db.seq();
+            assertThat(db.undo(seq, false).status()).as(engine).isEqualTo(409);
+            assertThat(db.column("SELECT id FROM t")).as(engine).isEmpty();
+            db.execute("DROP TABLE t");
+        }
     }
 
     @Test
@@ -176,5 +179,41 @@ class ExactValuesIT {
         db.execute("INSERT INTO t VALUES (1, 'new')");
         db.backups().api().send("POST", "/v1/transactions/" + seq + "/revert", "{'onConflict':'keep'}");
         assertThat(db.column("SELECT v FROM t ORDER BY id")).containsExactly("new", "old");
+    }
+
+    @Test
+    void undoOfAKeyChangeDoesNotNullANewerReference() throws Exception {
+        db.execute(
+                "CREATE TABLE parents (id INT PRIMARY KEY)",
+                "CREATE TABLE children (id INT PRIMARY KEY, p INT, FOREIGN KEY (p) REFERENCES parents (id) ON UPDATE SET NULL)",
+                "INSERT INTO parents VALUES (1)",
+                "UPDATE parents SET id = 2");
+        String seq = db.seq();
+        db.execute("INSERT INTO children VALUES (9, 2)");
+        assertThat(db.undo(seq, false).status()).isEqualTo(409);
+        assertThat(db.column("SELECT p FROM children")).containsExactly("2");
+    }
+
+    @Test
+    void pagesSkipNoRowWhoseValuesDifferOnlyAtTheirEnd() throws Exception {
+        db.execute(
+                "CREATE TABLE t (id INT PRIMARY KEY, u VARCHAR(999))",
+                "INSERT INTO t VALUES (1, CONCAT(REPEAT('a', 990), 'z')), (2, CONCAT(REPEAT('a', 990), 'b'))");
+        JsonNode first = db.rows("t", "sort=u&limit=1");
+        assertThat(first.at("/rows/0/0").asInt()).isEqualTo(2);
+        assertThat(db.rows("t", "sort=u&after=" + first.path("next").asText())
+                        .at("/rows/0/0")
+                        .asInt())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void rowIsFoundByTheFloatKeyThatTheApiShows() throws Exception {
+        db.execute("CREATE TABLE t (k FLOAT PRIMARY KEY)", "INSERT INTO t VALUES (19.99)");
+        db.seq();
+        ApiClient.Answer answer =
+                db.backups().api().send("DELETE", "/v1/databases/" + db.name() + "/tables/t/rows/19.99", "");
+        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        assertThat(db.column("SELECT k FROM t")).isEmpty();
     }
 }
