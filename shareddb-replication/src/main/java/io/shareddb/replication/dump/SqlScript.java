@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * Splits a script into statements as the {@code mysql} program does. It knows quotes, comments, {@code DELIMITER} and
  * {@code USE},
- * and no other command of that program. Bytes pass unchanged. One thread.
+ * and no other command of that program.  One thread.
  */
 public final class SqlScript {
     private static final Pattern DUMP_BEGINS = Pattern.compile("-- (MySQL|MariaDB|Shared DB) dump");
@@ -28,6 +28,8 @@ public final class SqlScript {
     private boolean backslashEscapes = true;
     private ClientCharset charset = ClientCharset.PLAIN;
     private boolean awaitsLastLine;
+    private boolean ownDump;
+    private boolean endedWithoutDelimiter;
     private long line = 1;
     private long statementLine = 1;
 
@@ -39,6 +41,16 @@ public final class SqlScript {
     /** The line on which the last statement begins, from 1. */
     public long line() {
         return statementLine;
+    }
+
+    /** Tells whether the script has the first line of a Shared DB backup. */
+    public boolean isOwnDump() {
+        return ownDump;
+    }
+
+    /** Tells whether the input ended before the delimiter of the last statement. */
+    public boolean endedWithoutDelimiter() {
+        return endedWithoutDelimiter;
     }
 
     /** Follows the session's {@code sql_mode}. */
@@ -66,9 +78,12 @@ public final class SqlScript {
             return false;
         }
         boolean use = isAt("USE ") || isAt("USE\t"); // a command of the program, which the line ends too
-        while (!skip(delimiter) && !(use && (peek(0) == '\n' || peek(0) < 0 || atLineComment()))) {
+        while (!skip(delimiter) && !(use && (peek(0) == '\n' || peek(0) == '\r' || peek(0) < 0 || atLineComment()))) {
             int octet = peek(0);
-            if (octet == '\'' || octet == '"' || octet == '`') {
+            if (octet < 0 && !awaitsLastLine) {
+                endedWithoutDelimiter = true;
+                break;
+            } else if (octet == '\'' || octet == '"' || octet == '`') {
                 copyQuoted(statement);
             } else if (!copyComment(statement) && !copyPair(statement)) {
                 statement.write(take());
@@ -83,12 +98,13 @@ public final class SqlScript {
             statementLine = line;
             if (Character.isWhitespace(octet)) {
                 take();
-            } else if (atLineComment()) {
+            } else if (atLineComment() || isAt("--")) { // between statements, the dashes need no space
                 String comment = restOfLine();
+                ownDump |= comment.startsWith("-- Shared DB dump");
                 awaitsLastLine =
                         DUMP_BEGINS.matcher(comment).lookingAt() || (awaitsLastLine && !comment.startsWith(DUMP_ENDS));
             } else if (skip(DELIMITER)) {
-                delimiter = restOfLine().strip().split("\\s", 2)[0];
+                delimiter = restOfLine().strip().split("\\s", 2)[0].replaceFirst("^(['\"`])(.+)\\1$", "$2");
                 if (delimiter.isEmpty()) {
                     throw new DumpException("line " + line + ": DELIMITER names no delimiter");
                 }
@@ -104,7 +120,7 @@ public final class SqlScript {
 
     private String restOfLine() throws IOException {
         StringBuilder text = new StringBuilder();
-        while (peek(0) >= 0 && peek(0) != '\n') {
+        while (peek(0) >= 0 && peek(0) != '\n' && !isAt("\r\n")) {
             text.append((char) take()).setLength(Math.min(text.length(), MAX_LINE));
         }
         return text.toString();
@@ -134,7 +150,10 @@ public final class SqlScript {
     }
 
     private void copyThrough(String last, OutputStream out) throws IOException {
-        while (!isAt(last)) {
+        while (!isAt(last) && !(last.equals("\n") && isAt("\r\n"))) {
+            if (peek(0) < 0 && last.equals("\n")) {
+                return;
+            }
             out.write(take());
         }
         for (int i = 0; i < last.length(); i++) {
@@ -168,7 +187,11 @@ public final class SqlScript {
     }
 
     private boolean isPlain(byte octet, int quote) {
-        return octet != quote && octet != '\\' && octet != '\n' && (octet >= 0 || charset == ClientCharset.PLAIN);
+        return octet != quote
+                && octet != '\\'
+                && octet != '\n'
+                && octet != '\r'
+                && (octet >= 0 || charset == ClientCharset.PLAIN);
     }
 
     /** Copies a character of two bytes, whose second one may look like a backslash or a quote. */
@@ -203,7 +226,11 @@ public final class SqlScript {
         return true;
     }
 
+    /** Drops a carriage return before a line feed, as the program does. A backup keeps those of its routines. */
     private int take() throws IOException {
+        if (peek(0) == '\r' && peek(1) == '\n' && !ownDump) {
+            at++;
+        }
         int octet = peek(0);
         if (octet < 0) {
             throw new DumpException("line " + statementLine + ": the statement does not end with \"" + delimiter

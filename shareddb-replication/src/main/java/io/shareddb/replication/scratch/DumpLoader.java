@@ -14,6 +14,7 @@ import io.shareddb.replication.engine.bulk.BulkConnection;
 import io.shareddb.replication.engine.parser.ClientCharset;
 import io.shareddb.replication.engine.sql.Quoting;
 import io.shareddb.replication.engine.sql.TableName;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -80,11 +81,12 @@ public final class DumpLoader {
      * Executes all of it; blocks.
      *
      * @param database takes the statements before the first {@code USE}; may be empty
-     * @return a sentence about what was passed over
+     * @return warnings for the administrator, such as the statements that were skipped
      * @throws DumpException with the line of the statement that failed
      */
     public Optional<String> load(InputStream sql, String database, Workspace workspace) throws IOException {
         SqlScript script = new SqlScript(sql);
+        List<String> warnings = new ArrayList<>();
         try (BulkConnection connection = connect();
                 Spool statement = workspace.spool()) {
             connection.execute("SET NAMES utf8mb4");
@@ -103,7 +105,7 @@ public final class DumpLoader {
                         }
                     }
                 } catch (EngineException e) {
-                    if (!trusted
+                    if (!(trusted || script.isOwnDump())
                             || e.errorCode() != UNKNOWN_COLUMN
                             || !statement.head(HEAD_BYTES).matches("(?is)CREATE.* TRIGGER .*")) {
                         throw failure(e, script.line());
@@ -111,14 +113,32 @@ public final class DumpLoader {
                     passOver(script.line()); // the trigger has outlived a column, and was broken in the cluster too
                 }
             }
-            connection.execute("COMMIT");
+            if (isInTransaction(connection)) {
+                connection.execute("ROLLBACK");
+                warnings.add("The dump ends in an open transaction, which was rolled back.");
+            }
         }
         standIns.values().forEach(this::keepStandIn);
-        return passedOver == 0
-                ? Optional.empty()
-                : Optional.of(passedOver
-                        + (trusted ? " invalid triggers" : " statements about accounts, settings or system tables")
-                        + " were passed over," + " the first of them on the lines " + passedOverLines + ".");
+        if (script.endedWithoutDelimiter()) {
+            warnings.add("The last statement has no delimiter, so the file may be truncated.");
+        }
+        if (passedOver > 0) {
+            warnings.add(passedOver
+                    + (trusted || script.isOwnDump()
+                            ? " invalid triggers"
+                            : " statements about accounts, settings or system tables")
+                    + " were passed over, the first of them on the lines " + passedOverLines + ".");
+        }
+        return warnings.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", warnings));
+    }
+
+    private static boolean isInTransaction(BulkConnection connection) throws IOException {
+        byte[] sql = "DO 0".getBytes(StandardCharsets.US_ASCII);
+        return connection
+                .execute(new ByteArrayInputStream(sql), sql.length, "DO 0")
+                .orElseThrow()
+                .status()
+                .has(StatusFlag.IN_TRANSACTION);
     }
 
     private void passOver(long line) {

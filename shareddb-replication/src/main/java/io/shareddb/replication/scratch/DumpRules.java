@@ -25,9 +25,9 @@ final class DumpRules {
     /** None of these runs dynamic SQL. Every engine executes a comment with so old a version. */
     private static final Pattern STATIC =
             pattern("(?:/\\*!50[01]\\d\\d )?(?:CREATE|ALTER|DROP|UPDATE|DELETE|TRUNCATE|RENAME|USE|LOCK|DO|SELECT)\\b"
-                    + "|/\\*!40000 (?:ALTER|DROP)\\b");
+                    + "|SET +@" + "|/\\*!40000 (?:ALTER|DROP)\\b");
 
-    private static final Pattern DYNAMIC = pattern("(?:PREPARE|EXECUTE|CALL|(?<![a-z_])END)(?!\\w)");
+    private static final Pattern DYNAMIC = pattern("(?<![a-z_])(?:PREPARE|EXECUTE|CALL|END)(?!\\w)");
 
     /** The loader checks the text of each {@code PREPARE}, so these only concern statements that it has allowed. */
     private static final Pattern OF_PREPARED = pattern("(?:EXECUTE|DEALLOCATE PREPARE) \\w+");
@@ -38,6 +38,16 @@ final class DumpRules {
             "CREATE (?:OR REPLACE )?(?:ALGORITHM ?= ?\\w+ )?(?:DEFINER ?= ?\\S+ )?(?:SQL SECURITY \\w+ )?VIEW\\b");
     private static final Pattern OPERATOR_AS_DEFINER =
             Pattern.compile("DEFINER=([`\"])" + EngineAccess.OPERATOR + "\\1@\\1[^`\"]*\\1");
+
+    /** The head of a definition as the engine shows it. No definer of that object can follow. */
+    private static final Pattern SHOWN_HEAD =
+            Pattern.compile("CREATE (?:ALGORITHM=\\w+ )?(?:DEFINER=(?:CURRENT_USER|`[\\w.-]*`@`[\\w.%:-]*`) )?"
+                    + "(?:SQL SECURITY \\w+ )?(?:VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT|TABLE) ");
+
+    /** Statements that do not depend on the default database: transactions, settings, and qualified targets. */
+    private static final Pattern INDEPENDENT = pattern("(?:SET|BEGIN|START TRANSACTION|COMMIT|ROLLBACK|UNLOCK)\\b"
+            + "|(?:[\\w=@'`%-]+ ){1,8}?(?<= (?:TABLES?|INTO|FROM|EXISTS|VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT) |^UPDATE |^TRUNCATE )"
+            + "(?![`\"]?(?:mysql|sys|performance_schema|information_schema)[`\"]?\\.)(?:\\w+|`[^`]+`)\\.");
 
     private DumpRules() {}
 
@@ -82,12 +92,15 @@ final class DumpRules {
         if (database.lookingAt()) {
             return database.group(1) != null;
         }
-        return SERVER.matcher(plain).lookingAt() || (inSystem && !plain.regionMatches(true, 0, "SET ", 0, 4));
+        return SERVER.matcher(plain).lookingAt()
+                || (inSystem && !INDEPENDENT.matcher(plain).lookingAt());
     }
 
     /** Why a whole statement must not be executed. */
     static Optional<String> refusal(String sql) {
-        if (sql.replace("\\", "").toLowerCase(Locale.ROOT).contains(EngineAccess.OPERATOR)) {
+        Matcher head = SHOWN_HEAD.matcher(sql);
+        String mayNameDefiner = head.lookingAt() ? head.group() : sql;
+        if (mayNameDefiner.replace("\\", "").toLowerCase(Locale.ROOT).contains(EngineAccess.OPERATOR)) {
             return Optional.of("a dump may not name the account " + EngineAccess.OPERATOR);
         }
         return !STATIC.matcher(sql).lookingAt()

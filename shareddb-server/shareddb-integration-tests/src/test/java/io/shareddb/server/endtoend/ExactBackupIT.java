@@ -188,6 +188,20 @@ class ExactBackupIT {
                 INSERT INTO t VALUES (1, '予定表', '2024-05-01 20:00:00');
                 INSERT INTO t VALUES (2, 'b', NULL);
                 CREATE VIEW v AS SELECT id FROM elsewhere.users;
+                ----------
+                INSERT INTO t VALUES (3, 'a\r
+                b', NULL); # a comment\r
+                CREATE TABLE api_call (id INT PRIMARY KEY);
+                ANALYZE TABLE api_call;
+                SET @text = 'the end';
+                DELIMITER '$$'
+                INSERT INTO api_call VALUES (1)$$
+                DELIMITER ;
+                USE mysql;
+                INSERT INTO %1$s.api_call VALUES (2);
+                USE %1$s;
+                BEGIN;
+                DELETE FROM t
                 """.formatted(db.name()).getBytes(Charset.forName("Shift_JIS"));
         db.execute("CREATE DATABASE elsewhere", "CREATE TABLE elsewhere.users (id INT PRIMARY KEY)");
         under(List.of("time_zone"), () -> {
@@ -201,7 +215,12 @@ class ExactBackupIT {
 
     @Test
     void backupWithAViewOfTheOperatorCanBeUploaded() throws Exception {
-        db.execute("CREATE TABLE t (id INT PRIMARY KEY)", "INSERT INTO t VALUES (1)");
+        db.execute(
+                "CREATE TABLE t (id INT PRIMARY KEY, gone INT)",
+                "INSERT INTO t VALUES (1, 1)",
+                "CREATE VIEW named AS SELECT 'shareddb_operator' AS account",
+                "CREATE TRIGGER broken BEFORE INSERT ON t FOR EACH ROW SET NEW.gone = 1",
+                "ALTER TABLE t DROP gone");
         String sql = "CREATE VIEW " + db.name() + ".v AS SELECT id FROM " + db.name() + ".t";
         var created = cluster.leader().send("POST", "/v1/query", "{\"write\":true,\"sql\":\"" + sql + "\"}");
         assertThat(created.statusCode()).as(created.body()).isEqualTo(200);
