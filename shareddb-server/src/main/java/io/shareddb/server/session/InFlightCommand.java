@@ -165,8 +165,8 @@ final class InFlightCommand implements ResponseStream.Sink {
         long seq = 0;
         for (SessionChange change : ok.changes()) {
             if (change instanceof SessionChange.SystemVariable variable) {
-                if (variable.name().equals("last_gtid") && !variable.value().isEmpty()) {
-                    committed = variable.value();
+                if (variable.name().equals("last_gtid")) { // empty after the reset of a pooled connection; no setting
+                    committed = variable.value().isEmpty() ? committed : variable.value();
                 } else if (variable.name().equals(TrackedChanges.SEQ)) {
                     seq = Long.parseLong(variable.value());
                 } else if (variable.name().equals(ProgramState.CHANGED)) {

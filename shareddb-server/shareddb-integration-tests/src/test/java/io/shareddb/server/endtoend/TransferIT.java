@@ -198,6 +198,10 @@ class TransferIT {
     @Test
     void sessionsThatHoldNothingGoOn() throws Exception {
         TestNode node = cluster.follower();
+        node.execute("CREATE DATABASE IF NOT EXISTS reused", "CREATE TABLE reused.t (id INT PRIMARY KEY)");
+        for (int i = 0; i < 4; i++) { // leaves connections that have committed in the pools of the leader's event loops
+            node.execute("INSERT INTO reused.t VALUES (" + i + ")");
+        }
         List<Connection> sessions = new ArrayList<>();
         try {
             for (String sql : List.of(
