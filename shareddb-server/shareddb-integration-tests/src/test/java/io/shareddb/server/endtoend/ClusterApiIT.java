@@ -125,9 +125,10 @@ class ClusterApiIT {
         int to = (leader + 1) % cluster.nodes().size();
         int third = (leader + 2) % cluster.nodes().size();
         String body = "{\"to\":\"" + name(to) + "\"}";
-        JsonNode preview =
-                ask(third, "POST", "/v1/cluster/switchover?dryRun=true", body).body();
-        assertThat(preview.path("allowed").asBoolean()).as(preview.toString()).isTrue();
+        Poll.until("the preview allows it", LIMIT, () -> ask(third, "POST", "/v1/cluster/switchover?dryRun=true", body)
+                .body()
+                .path("allowed")
+                .asBoolean()); // a node hears of its peers' recovery a moment later
         assertThat(get(third, "/v1/cluster").path("leader").asText()).isEqualTo(name(leader));
 
         try (Listener listener = new Listener(leader, "")) {
