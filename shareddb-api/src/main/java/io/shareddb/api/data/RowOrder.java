@@ -37,7 +37,8 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
     /** The API's sessions sort by 16 KB of a value, which is enough for 999 characters in any collation. */
     private static final Pattern LONG_STRING = Pattern.compile("var(?:char|binary)\\(\\d{4}");
 
-    /** From an address.
+    /**
+     * From an address.
      *
      * @param sort name of a column, behind a minus if the last row is to come first; empty for the key
      */

@@ -193,7 +193,8 @@ final class RevertedTable {
                 .isPresent();
     }
 
-    /** Reverts one change.
+    /**
+     * Reverts one change.
      *
      * @param logged the same change; asked for if the table has triggers
      * @param force also if the row has changed since
@@ -290,15 +291,15 @@ final class RevertedTable {
 
     /** Returns the foreign keys by which the engine deletes or nulls other rows if {@code from} becomes {@code to}. */
     List<CurrentTable.Cascade> cascades(List<@Nullable Object> from, @Nullable List<@Nullable Object> to) {
+        if (to == null) {
+            return current.cascades();
+        }
+        Set<String> changed = IntStream.range(0, from.size())
+                .filter(column -> !Objects.equals(from.get(column), to.get(column)))
+                .mapToObj(column -> table.columns().get(column).name())
+                .collect(Collectors.toSet());
         return current.cascades().stream()
-                .filter(key -> to == null
-                        || (key.nullsOnUpdate()
-                                && IntStream.range(0, from.size())
-                                        .anyMatch(column -> key.referenced()
-                                                        .contains(table.columns()
-                                                                .get(column)
-                                                                .name())
-                                                && !Objects.equals(from.get(column), to.get(column)))))
+                .filter(key -> key.nullsOnUpdate() && key.referenced().stream().anyMatch(changed::contains))
                 .toList();
     }
 

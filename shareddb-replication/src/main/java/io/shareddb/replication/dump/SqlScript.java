@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * Splits a script into statements as the {@code mysql} program does. It knows quotes, comments, {@code DELIMITER} and
  * {@code USE},
- * and no other command of that program.  One thread.
+ * and no other command of that program. One thread.
  */
 public final class SqlScript {
     private static final Pattern DUMP_BEGINS = Pattern.compile("-- (MySQL|MariaDB|Shared DB) dump");
@@ -63,7 +63,8 @@ public final class SqlScript {
         charset = client;
     }
 
-    /** Replaces the content of {@code statement} by the next one, without its delimiter.
+    /**
+     * Replaces the content of {@code statement} by the next one, without its delimiter.
      *
      * @return false at the end
      * @throws DumpException if the script is truncated

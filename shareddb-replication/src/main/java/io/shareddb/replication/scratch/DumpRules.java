@@ -46,7 +46,8 @@ final class DumpRules {
 
     /** Statements that do not depend on the default database: transactions, settings, and qualified targets. */
     private static final Pattern INDEPENDENT = pattern("(?:SET|BEGIN|START TRANSACTION|COMMIT|ROLLBACK|UNLOCK)\\b"
-            + "|(?:[\\w=@'`%-]+ ){1,8}?(?<= (?:TABLES?|INTO|FROM|EXISTS|VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT) |^UPDATE |^TRUNCATE )"
+            + "|(?:[\\w=@'`%-]+ ){1,8}?"
+            + "(?<= (?:TABLES?|INTO|FROM|EXISTS|VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT) |^UPDATE |^TRUNCATE )"
             + "(?![`\"]?(?:mysql|sys|performance_schema|information_schema)[`\"]?\\.)(?:\\w+|`[^`]+`)\\.");
 
     private DumpRules() {}

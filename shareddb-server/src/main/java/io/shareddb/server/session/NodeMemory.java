@@ -27,7 +27,7 @@ public final class NodeMemory {
         this.longStatements = new ByteBudget(heapBytes / 3);
         this.maxRetainedBytes = heapBytes / 4;
         this.stalledResponses = permits(heapBytes / 4 / STALLED_RESPONSE_BYTES);
-        this.decompressionKilobytes = permits(heapBytes / 2 >> 10);
+        this.decompressionKilobytes = permits(heapBytes / 2 / 1024);
     }
 
     private static Semaphore permits(long count) {

@@ -185,7 +185,8 @@ class ExactValuesIT {
     void undoOfAKeyChangeDoesNotNullANewerReference() throws Exception {
         db.execute(
                 "CREATE TABLE parents (id INT PRIMARY KEY)",
-                "CREATE TABLE children (id INT PRIMARY KEY, p INT, FOREIGN KEY (p) REFERENCES parents (id) ON UPDATE SET NULL)",
+                "CREATE TABLE children (id INT PRIMARY KEY, p INT,"
+                        + " FOREIGN KEY (p) REFERENCES parents (id) ON UPDATE SET NULL)",
                 "INSERT INTO parents VALUES (1)",
                 "UPDATE parents SET id = 2");
         String seq = db.seq();
