@@ -65,6 +65,7 @@ final class SessionVariableTracker {
         Statement statement = request.statement();
         boolean upToDate = isUpToDate();
         if (done.failed()) {
+            done.reported().variables().keySet().forEach(this::mustAsk); // set before the part that failed
             if (statement.computes()) { // the first of several may have set it
                 statement.settings().forEach(this::mustAsk);
             }

@@ -1167,4 +1167,15 @@ class FollowerProxyIT {
             }
         }
     }
+
+    @Test
+    void settingsBeforeAFailedStatementOfTheSameTextReachTheLocalEngine() throws Exception {
+        try (Connection connection = follower.connect("&allowMultiQueries=true");
+                Statement statement = connection.createStatement()) {
+            assertThatThrownBy(() -> statement.execute("SET NAMES latin2; SELECT * FROM missing"))
+                    .hasMessageContaining("missing");
+            assertThat(ProxyEngine.value(connection, "SELECT CONCAT(name, @@character_set_client) FROM where_am_i"))
+                    .isEqualTo("followerlatin2");
+        }
+    }
 }
