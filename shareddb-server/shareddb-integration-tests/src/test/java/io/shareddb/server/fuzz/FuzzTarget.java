@@ -30,7 +30,11 @@ import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.replication.dump.Spool;
 import io.shareddb.replication.dump.SqlScript;
+import io.shareddb.replication.engine.StatementPolicy;
+import io.shareddb.replication.engine.mariadb.MariaDbFamily;
 import io.shareddb.replication.engine.parser.ClientCharset;
+import io.shareddb.replication.engine.parser.DefinitionText;
+import io.shareddb.replication.engine.parser.TextTooLargeException;
 import io.shareddb.replication.history.TransactionDecoder;
 import io.shareddb.server.routing.ReadOnlyRules;
 import io.shareddb.server.routing.SessionReferences;
@@ -85,7 +89,14 @@ enum FuzzTarget {
                     SessionReferences.withLockOwners(sql, escapes, Map.of(1L, 7L)),
                     SessionReferences.withProcessList(sql, escapes, "(x)"),
                     SessionReferences.kills(sql, escapes),
-                    TransactionDecoder.withoutCredentials(sql));
+                    TransactionDecoder.withoutCredentials(sql),
+                    StatementClassifier.classifyLong(sql, escapes, true),
+                    POLICY.refuse(sql, escapes));
+            try {
+                unused = List.of(DefinitionText.of(sql, escapes), DefinitionText.hasOpenAlter(sql, escapes));
+            } catch (TextTooLargeException refused) {
+                assertThat(refused).message().isNotBlank();
+            }
         }
     },
 
@@ -133,6 +144,7 @@ enum FuzzTarget {
     /** Covers one inflated column, and what Jazzer's hooks allocate. */
     private static final long FIXED_BYTES = 8 << 20;
 
+    private static final StatementPolicy POLICY = new MariaDbFamily().statements();
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     abstract void parse(ByteBuf in);
