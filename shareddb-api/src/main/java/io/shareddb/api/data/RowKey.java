@@ -8,6 +8,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -18,6 +19,10 @@ import java.util.stream.Collectors;
  */
 record RowKey(List<TableStructure.Field> columns, List<String> values) {
     private static final int MAX_DIGITS = 400;
+    private static final String MINUTES = ":[0-5]\\d(:[0-5]\\d(\\.\\d{1,6})?)?";
+    private static final Pattern DATE =
+            Pattern.compile("\\d{4}-(0\\d|1[0-2])-([0-2]\\d|3[01])([ T]([01]\\d|2[0-3])" + MINUTES + ")?");
+    private static final Pattern TIME = Pattern.compile("-?\\d{1,3}" + MINUTES);
 
     /**
      * From an address: the values, encoded each by itself, with commas between them.
@@ -67,8 +72,20 @@ record RowKey(List<TableStructure.Field> columns, List<String> values) {
         switch (column.form()) {
             case INTEGER, DECIMAL, FLOAT, BIT -> statement.setBigDecimal(index, number(column, text));
             case BINARY -> statement.setBytes(index, Values.bytes(column.name(), text));
-            case TEXT, JSON -> statement.setString(index, text);
+            case TEXT, JSON -> statement.setString(index, checked(column, text));
         }
+    }
+
+    /** Engines compare a malformed date or time as zero, and only warn of it. */
+    private static String checked(TableStructure.Field column, String text) {
+        boolean date = column.type().startsWith("date") || column.type().startsWith("timestamp");
+        if (date
+                ? !DATE.matcher(text).matches()
+                : column.type().startsWith("time") && !TIME.matcher(text).matches()) {
+            throw new ProblemException(Problem.badRequest(column.name() + ": " + text + " (expected: "
+                    + (date ? "2026-12-31 or 2026-12-31 23:59:59, without a time zone)" : "23:59:59)")));
+        }
+        return text;
     }
 
     private static BigDecimal number(TableStructure.Field column, String text) {

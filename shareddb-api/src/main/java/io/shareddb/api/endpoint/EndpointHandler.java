@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +99,7 @@ public final class EndpointHandler implements HttpHandler {
         Response response;
         try {
             check(found.endpoint(), caller);
+            checkParameters(exchange);
             if (!Uploads.areTakenBy(found.endpoint())) {
                 checkMediaType(exchange);
             }
@@ -180,6 +182,15 @@ public final class EndpointHandler implements HttpHandler {
                 caller.name() + " has the scope " + caller.scope().label() + " (needed: "
                         + endpoint.scope().label() + ")",
                 "Use a token with that scope, or an account with SUPER or ALL PRIVILEGES."));
+    }
+
+    /** No endpoint takes a parameter twice, and ignoring one of two filters or flags would give a wrong result. */
+    private static void checkParameters(HttpServerExchange exchange) {
+        exchange.getQueryParameters().forEach((name, values) -> {
+            if (Set.copyOf(values).size() > 1) {
+                throw new ProblemException(Problem.badRequest(name + ": " + values.size() + " values (expected: one)"));
+            }
+        });
     }
 
     /** Pages of other sites can send no type but those of forms without asking first, which is not answered. */

@@ -180,7 +180,8 @@ final class Reversal {
 
     private List<String> notes() {
         return cascaded.stream()
-                .map(table -> "Rows of " + table + " that a foreign key deleted or changed may not be restored.")
+                .map(table -> "Rows of " + table + " that a foreign key deleted or changed may not be restored."
+                        + " A point-in-time restore brings them back.")
                 .toList();
     }
 

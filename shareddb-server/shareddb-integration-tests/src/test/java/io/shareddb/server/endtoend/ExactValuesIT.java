@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Undo, the history and the data API neither change nor lose a value. */
 @OnFeatureCluster
@@ -216,5 +217,14 @@ class ExactValuesIT {
                 db.backups().api().send("DELETE", "/v1/databases/" + db.name() + "/tables/t/rows/19.99", "");
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         assertThat(db.column("SELECT k FROM t")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"at:gt:yesterday", "at:gt:2026-12-26T10:00:00%2B02:00", "id:gt:3&filter=id:lt:6"})
+    void filterThatWouldBeMisreadIsRefused(String filter) throws Exception {
+        db.execute("CREATE TABLE t (id INT PRIMARY KEY, at DATETIME)", "INSERT INTO t VALUES (1, '2026-12-26 09:00')");
+        assertThat(db.rows("t", "filter=at:gt:2026-12-26").path("rows")).hasSize(1);
+        String path = "/v1/databases/" + db.name() + "/tables/t/rows?filter=" + filter;
+        assertThat(db.backups().api().get(path).status()).isEqualTo(400);
     }
 }
