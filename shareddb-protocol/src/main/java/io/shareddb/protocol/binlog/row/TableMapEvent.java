@@ -139,6 +139,10 @@ public record TableMapEvent(long tableId, String database, String table, List<Ro
                                 RowColumn.VARCHAR_COMPRESSED -> Fields.readInt2(meta);
                         default -> 0;
                     };
+            boolean temporal = type == RowColumn.TIMESTAMP2 || type == RowColumn.DATETIME2 || type == RowColumn.TIME2;
+            if (temporal && value > 6) {
+                throw new MalformedPacketException("fraction of a second with " + value + " digits (expected: 0 to 6)");
+            }
             if (type == ColumnType.STRING) {
                 int first = value & 0xff;
                 int length = value >> 8;
