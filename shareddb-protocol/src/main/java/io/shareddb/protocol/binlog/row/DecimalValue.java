@@ -58,7 +58,10 @@ final class DecimalValue {
         for (int i = 0; i < BYTES[length]; i++) {
             value = (value << 8) | (content[at + i] & 0xff);
         }
-        String text = String.valueOf(value);
+        String text = Integer.toUnsignedString(value);
+        if (text.length() > length) {
+            throw new MalformedPacketException("decimal with " + text + " in a group of " + length + " digits");
+        }
         digits.append("0".repeat(Math.max(0, length - text.length()))).append(text);
         return at + BYTES[length];
     }
