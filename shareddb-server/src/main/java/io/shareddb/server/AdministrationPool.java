@@ -6,9 +6,14 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.DataSourceFactory;
 import io.shareddb.replication.engine.InternalSessions;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
@@ -34,7 +39,7 @@ final class AdministrationPool implements DataSourceFactory {
         config.setConnectionTimeout(WAIT.toMillis());
         config.setInitializationFailTimeout(-1); // the engine may not run yet
         config.setThreadFactory(daemons(port));
-        return new Pool(new HikariDataSource(config));
+        return new Pool(new ClosablePool(config));
     }
 
     /** Given a URL instead, HikariCP would set the login timeout of {@code DriverManager} for the whole JVM. */
@@ -70,6 +75,36 @@ final class AdministrationPool implements DataSourceFactory {
         @Override
         public void close() {
             pool.close();
+        }
+    }
+
+    /**
+     * A pool that may be closed while its connections are in use. HikariCP then aborts them, and fails with a {@code
+     * NullPointerException} when their users close them. Here they get the {@link SQLException} of a lost engine.
+     */
+    private static final class ClosablePool extends HikariDataSource {
+        ClosablePool(HikariConfig config) {
+            super(config);
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            Connection pooled = super.getConnection();
+            return (Connection) Proxy.newProxyInstance(
+                    AdministrationPool.class.getClassLoader(),
+                    new Class<?>[] {Connection.class},
+                    (proxy, method, arguments) -> invoke(pooled, method, arguments));
+        }
+
+        private Object invoke(Connection pooled, Method method, Object[] arguments) throws Throwable {
+            try {
+                return method.invoke(pooled, arguments);
+            } catch (InvocationTargetException e) {
+                if (isClosed() && e.getCause() instanceof RuntimeException cause) {
+                    throw new SQLNonTransientConnectionException("the connection pool was closed", "08003", cause);
+                }
+                throw Objects.requireNonNullElse(e.getCause(), e);
+            }
         }
     }
 
