@@ -88,7 +88,13 @@ final class RelayLink implements AppliedWait, AutoCloseable {
 
     @Override
     public long prepareForDefinition(long known) {
+        engine.beforeDefinition();
         return engine.family().administer(engine.access()).prepareForDefinition(known);
+    }
+
+    @Override
+    public void definitionsApplied() {
+        engine.syncDefinitions();
     }
 
     /** The address that packets to the engine have as their source; none is sent. */

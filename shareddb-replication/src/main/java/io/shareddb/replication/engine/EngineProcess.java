@@ -81,6 +81,12 @@ public interface EngineProcess extends AutoCloseable {
     /** Accepts the present data, and makes it durable. Blocks for as long as the disk takes. */
     default void trust() {}
 
+    /** Records that the applier gets DDL next: a loss of power before {@link #syncDefinitions} causes distrust. */
+    default void beforeDefinition() {}
+
+    /** Makes the DDL that the applier has finished durable. Blocks for as long as the disk takes. */
+    default void syncDefinitions() {}
+
     /** Kills a managed engine whose data directory was deleted under it. Blocks for as long as the disk takes. */
     default void killIfDataIsDeleted() {}
 

@@ -28,4 +28,7 @@ public interface AppliedWait {
     default long prepareForDefinition(long known) {
         return known;
     }
+
+    /** The engine has applied all definitions that it has received, and they may now be made durable. */
+    default void definitionsApplied() {}
 }

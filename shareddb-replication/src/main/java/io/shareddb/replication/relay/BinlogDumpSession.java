@@ -48,7 +48,9 @@ final class BinlogDumpSession implements Runnable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile long served;
     private final ByteBuf head = Unpooled.buffer(RelayDialect.HEAD_BYTES);
-    private EnginePosition sent; // what the engine has when it has applied all that was sent
+    private EnginePosition sent;
+    private @Nullable EnginePosition afterDefinition; // null when all definitions that were sent are durable
+    // what the engine has when it has applied all that was sent
     private long variables; // the newest change of global variables that its appliers have
     private long lastWrite = System.nanoTime();
     private long epoch;
@@ -73,6 +75,7 @@ final class BinlogDumpSession implements Runnable {
         this.channel = channel;
         this.from = from;
         this.sent = from;
+        this.afterDefinition = from; // an earlier connection may have ended with one
 
         this.silence = heartbeat.isZero() ? Duration.ofSeconds(30) : heartbeat.dividedBy(2);
     }
@@ -167,21 +170,37 @@ final class BinlogDumpSession implements Runnable {
             if (next == null) {
                 startWithoutTransaction(events);
                 out.flush();
+                reportAppliedDefinitions();
                 next = awaitNext(cursor);
             }
             if (next != null) {
                 beforeTransaction(next.epoch(), events);
-                if (dialect.isDefinition(headOf(next))) {
+                boolean definition = dialect.isDefinition(headOf(next));
+                if (definition) {
                     awaitEarlier(events, out);
                 }
                 awaitAdmission(next.seq(), events, out);
                 events.transaction(next);
                 sent = sent.plus(next.gtid());
+                afterDefinition = definition ? sent : afterDefinition;
                 served = next.seq();
                 lastWrite = System.nanoTime();
             } else if (started) {
                 heartbeatWhenDue(events);
             }
+        }
+    }
+
+    /** Waits briefly for the last definition. Later transactions lose nothing by that: they queue behind it anyway. */
+    private void reportAppliedDefinitions() {
+        EnginePosition awaited = afterDefinition;
+        try {
+            if (awaited != null && (awaited.equals(from) || applied.await(awaited, CHECK))) {
+                applied.definitionsApplied();
+                afterDefinition = null;
+            }
+        } catch (EngineException e) {
+            log.debug("cannot make the applied definitions durable: {}", e.toString());
         }
     }
 

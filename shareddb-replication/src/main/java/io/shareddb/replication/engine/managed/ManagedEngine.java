@@ -406,6 +406,16 @@ public final class ManagedEngine implements EngineProcess {
     }
 
     @Override
+    public void beforeDefinition() {
+        EngineFiles.run("cannot write to " + config.directory(), powerLoss::beforeDefinition);
+    }
+
+    @Override
+    public void syncDefinitions() {
+        EngineFiles.run("cannot sync " + data.path(), powerLoss::syncDefinitions);
+    }
+
+    @Override
     public boolean hasRoom() {
         try {
             return Files.getFileStore(config.directory()).getUsableSpace() >= ROOM_BYTES;

@@ -45,4 +45,18 @@ class PowerLossCheckTest {
         runEngineWith("t.ibd", "pages");
         assertThat(boot("second").beforeStart()).isEmpty();
     }
+
+    @Test
+    void schemaChangeIsDistrustedUntilItIsSynced() throws IOException {
+        Files.createDirectories(directory.resolve("data/shop"));
+        boot("first").beforeStart();
+        boot("first").beforeDefinition();
+        assertThat(boot("first").beforeStart())
+                .as("a restart of the process alone")
+                .isEmpty();
+        assertThat(boot("second").beforeStart()).get().asString().contains("schema change");
+
+        boot("first").syncDefinitions();
+        assertThat(boot("second").beforeStart()).isEmpty();
+    }
 }
