@@ -40,6 +40,7 @@ import io.shareddb.replication.engine.EngineProcess;
 import io.shareddb.replication.engine.managed.MachineBoot;
 import io.shareddb.replication.engine.managed.ManagedEngine;
 import io.shareddb.replication.folder.DurableFiles;
+import io.shareddb.replication.folder.FileIdentity;
 import io.shareddb.replication.log.LogCorruptException;
 import io.shareddb.replication.log.LogTimings;
 import io.shareddb.replication.log.NodeId;
@@ -59,7 +60,6 @@ import io.shareddb.server.layout.NodeLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -124,6 +124,7 @@ final class ClusterMember implements AutoCloseable {
     private final Storage storage;
     private final ScheduledExecutorService storageThread;
     private final ProbedDisk disk;
+    private final FileIdentity logLock;
 
     /**
      * Puts the parts together; nothing runs before {@link #start}.
@@ -153,6 +154,7 @@ final class ClusterMember implements AutoCloseable {
         this.beganEmpty = membership.adopted() == null;
         this.failed = failed;
         NodeLayout layout = new NodeLayout(config.dataDirectory());
+        logLock = new FileIdentity(layout.log().resolve("lock"));
         directory = new MemberDirectory(membership, own, store);
         NettyLogTransport transport = opened.add("transport", transport(config, membership, id, tls));
         RaftReplicatedLog raft = opened.add("log", openLog(config, layout, membership, id, transport));
@@ -256,8 +258,8 @@ final class ClusterMember implements AutoCloseable {
 
     /** A process keeps writing to files that were deleted, but its commits would not survive a restart. */
     private void checkFiles(NodeLayout layout) {
-        if (logRuns && Files.notExists(layout.log())) {
-            failed.accept(new IOException(layout.log() + " was deleted while the node ran"));
+        if (logRuns && logLock.isLost()) {
+            failed.accept(new IOException(layout.log() + " was deleted or replaced while the node ran"));
         }
         engine().ifPresent(EngineProcess::killIfDataIsDeleted);
     }

@@ -28,6 +28,9 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
     /** Longer than a device needs that has a few gigabytes to write for others first. */
     private static final Duration ANSWERS = Duration.ofSeconds(20);
 
+    /** Only a new file needs an inode and a block. It also costs a commit of the journal, so it is rare. */
+    private static final int NEW_FILE_EVERY = 10;
+
     private final Path directory;
     private final Path file;
     private final Runnable check;
@@ -35,6 +38,8 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
     private volatile @Nullable FileStore store; // to find it takes far longer than to ask it
     private volatile long sinceNanos; // of the write under way
     private volatile boolean writing;
+    private long probes; // the probing thread only
+    private volatile boolean full; // also by a quota or by a lack of inodes, which the free space does not show
     private volatile @Nullable String failure;
 
     /**
@@ -61,19 +66,29 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
         sinceNanos = System.nanoTime();
         writing = true;
         check.run();
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            byte[] line = (Instant.now() + System.lineSeparator()).getBytes(StandardCharsets.US_ASCII);
-            channel.write(ByteBuffer.wrap(line), 0);
-            channel.force(false);
+        try {
+            if (probes++ % NEW_FILE_EVERY == 0 && Files.isRegularFile(file)) {
+                Files.delete(file);
+            }
+            write();
             failure = null;
+            full = false;
         } catch (IOException e) {
-            failure = isFull(e) ? null : String.valueOf(e.getMessage());
+            full = isFull(e);
+            failure = full ? null : String.valueOf(e.getMessage());
         } finally {
             writing = false;
         }
     }
 
-    /** Another matter, which is looked at more often. */
+    private void write() throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            channel.write(
+                    ByteBuffer.wrap((Instant.now() + System.lineSeparator()).getBytes(StandardCharsets.US_ASCII)));
+            channel.force(false);
+        }
+    }
+
     private static boolean isFull(IOException e) {
         String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
         return message.contains("no space left") || message.contains("quota exceeded");
@@ -86,7 +101,7 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
             known = Files.getFileStore(directory);
             store = known;
         }
-        return new State(known.getUsableSpace(), known.getTotalSpace(), failure());
+        return new State(full ? 0 : known.getUsableSpace(), known.getTotalSpace(), failure());
     }
 
     private Optional<String> failure() {
