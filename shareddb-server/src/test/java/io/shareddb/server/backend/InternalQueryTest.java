@@ -53,4 +53,12 @@ class InternalQueryTest {
         assertThat(response.refCnt()).isZero();
         channel.finishAndReleaseAll();
     }
+
+    @Test
+    void connectionThatASlowClientPausedIsReadAgainAfterTheAnswer() {
+        channel.config().setAutoRead(false);
+        backend.answered();
+        assertThat(channel.config().isAutoRead()).isTrue();
+        assertThat(channel.finish()).isFalse();
+    }
 }

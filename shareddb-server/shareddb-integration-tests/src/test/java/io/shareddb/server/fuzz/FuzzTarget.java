@@ -141,7 +141,7 @@ enum FuzzTarget {
     /** The bound on allocation is generous, because it counts garbage. It detects quadratic and unchecked sizes. */
     private static final long BYTES_PER_INPUT_BYTE = 4 << 10;
 
-    /** Covers one inflated column, and what Jazzer's hooks allocate. */
+    /** Covers one inflated column. */
     private static final long FIXED_BYTES = 8 << 20;
 
     private static final StatementPolicy POLICY = new MariaDbFamily().statements();
@@ -151,7 +151,12 @@ enum FuzzTarget {
 
     /** Parses {@code input}, and fails if that allocates more than its length justifies. */
     void check(byte[] input) {
-        long limit = FIXED_BYTES + BYTES_PER_INPUT_BYTE * input.length;
+        check(input, 0);
+    }
+
+    /** @param overheadPerByte bytes that instrumentation may allocate for each byte of the input */
+    void check(byte[] input, long overheadPerByte) {
+        long limit = FIXED_BYTES + (BYTES_PER_INPUT_BYTE + overheadPerByte) * input.length;
         if (allocation(input) > limit) { // the first run may have loaded classes
             assertThat(allocation(input))
                     .as("bytes allocated for %d", input.length)

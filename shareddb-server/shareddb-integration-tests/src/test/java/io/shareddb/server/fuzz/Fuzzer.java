@@ -8,6 +8,9 @@ import java.util.Locale;
 
 /** The entry points that Jazzer calls by reflection. */
 public final class Fuzzer {
+    /** Jazzer's hooks allocate at each comparison of strings, about 30 times as much as the lexer itself. */
+    private static final long HOOK_BYTES_PER_INPUT_BYTE = 64 << 10;
+
     private static FuzzTarget target = FuzzTarget.CODEC;
 
     private Fuzzer() {}
@@ -19,7 +22,7 @@ public final class Fuzzer {
 
     /** Checks one input. */
     public static void fuzzerTestOneInput(byte[] input) {
-        target.check(input);
+        target.check(input, HOOK_BYTES_PER_INPUT_BYTE);
     }
 
     /** Writes the corpus of the target {@code arguments[0]} into the directory {@code arguments[1]}. */
