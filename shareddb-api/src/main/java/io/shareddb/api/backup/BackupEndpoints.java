@@ -159,7 +159,7 @@ final class BackupEndpoints implements EndpointGroup {
     /** The follower with the most room, so that backups spread over the nodes; the leader if there is none. */
     private NodeView donor(String wanted) {
         return timeline.monitor().view().nodes().stream()
-                .filter(node -> node.healthy() && !node.kind().equals("witness"))
+                .filter(node -> node.serves() && !node.kind().equals("witness"))
                 .filter(node -> wanted.isEmpty() || wanted.equals(node.name()) || wanted.equals(node.memberId()))
                 .max(Comparator.comparing((NodeView node) -> !node.role().equals("leader"))
                         .thenComparingLong(

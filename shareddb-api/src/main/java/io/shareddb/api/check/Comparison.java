@@ -68,7 +68,7 @@ final class Comparison {
         this.rounds = rounds;
         this.progress = progress;
         for (NodeView node : withData(cluster)) {
-            if (node.healthy()) {
+            if (node.serves()) {
                 nodes.add(node);
             } else {
                 skipped.add(new Skipped("node", node.id(), "it is " + node.state()));

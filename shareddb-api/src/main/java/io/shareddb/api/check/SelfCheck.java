@@ -197,7 +197,7 @@ public final class SelfCheck {
         long began = System.nanoTime();
         while (true) {
             ClusterView now = monitor.view();
-            if (now.nodes().stream().allMatch(node -> node.healthy() || !names.contains(node.id()))
+            if (now.nodes().stream().allMatch(node -> node.serves() || !names.contains(node.id()))
                     || System.nanoTime() - began > SETTLES.toNanos()) {
                 return now;
             }

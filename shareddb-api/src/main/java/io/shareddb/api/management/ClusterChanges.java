@@ -169,7 +169,7 @@ public final class ClusterChanges {
             Optional<NodeView> known = monitor.node(added.id().value());
             if (known.isEmpty()) {
                 await(service.announce(address));
-            } else if (known.get().healthy()) {
+            } else if (known.get().serves()) {
                 return Map.of("node", known.get().id());
             } else {
                 progress.phase(

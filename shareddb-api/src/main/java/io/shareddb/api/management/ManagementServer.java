@@ -20,6 +20,8 @@ import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.http.Routes;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.peer.DiskLevel;
+import io.shareddb.cluster.peer.DiskStatus;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.undertow.server.HttpHandler;
@@ -172,7 +174,10 @@ public final class ManagementServer implements AutoCloseable {
     /** A witness passes everything on, reads too. */
     private static boolean ready(Member member, NodeStatus status) {
         boolean reads = member.kind() == NodeKind.WITNESS ? status.leader() != null : status.readable();
-        return reads && (status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING);
+        DiskStatus disk = status.disk();
+        return reads
+                && (disk == null || disk.level() != DiskLevel.FAILED)
+                && (status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING);
     }
 
     private boolean lockedOut() {

@@ -39,7 +39,7 @@ final class Previews {
                             + (Boolean.FALSE.equals(to.votes()) || to.kind().equals("witness")
                                     ? "it is a " + to.kind()
                                             + (to.kind().equals("full") ? " node that does not vote yet" : "")
-                                    : "it is " + to.state() + because(to))
+                                    : to.serves() ? "its disk takes no writes" : "it is " + to.state() + because(to))
                             + ".")
                     .build();
         }
@@ -183,7 +183,7 @@ final class Previews {
 
     private static List<NodeView> serving(ClusterView now, NodeView but) {
         return now.nodes().stream()
-                .filter(node -> node.healthy()
+                .filter(node -> node.serves()
                         && !node.kind().equals("witness")
                         && !node.id().equals(but.id()))
                 .toList();

@@ -88,7 +88,7 @@ final class EventDetector {
             List<Operation> operations,
             NodeNames names) {
         NodeView own = now.node(now.answeredBy()).orElseThrow();
-        if (!started && own.healthy()) {
+        if (!started && own.serves()) {
             started = true;
             tell("node", "info", own.id(), own.id() + " started with version " + now.version(), "");
         }
@@ -107,7 +107,7 @@ final class EventDetector {
         Instant at = clock.instant();
         if (before == null || !before.state().equals(node.state())) {
             boolean wasTold = before != null && before.told();
-            if (before != null && wasTold && node.healthy()) {
+            if (before != null && wasTold && node.serves()) {
                 over(node, before, at);
             }
             phases.put(node.id(), new Phase(node.state(), node.reason(), at, false));
@@ -257,7 +257,7 @@ final class EventDetector {
         if (started != null && Instant.parse(started).isAfter(changed.minusSeconds(2))) {
             return "ended and was started again";
         }
-        return former.healthy() || former.reason().isEmpty() ? "" : "says: " + former.reason();
+        return former.serves() || former.reason().isEmpty() ? "" : "says: " + former.reason();
     }
 
     private void others(ClusterView now) {

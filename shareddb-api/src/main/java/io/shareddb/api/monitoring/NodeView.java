@@ -2,6 +2,7 @@ package io.shareddb.api.monitoring;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.peer.DiskLevel;
 import io.shareddb.cluster.peer.DiskStatus;
 import io.shareddb.cluster.peer.EngineSummary;
 import io.shareddb.cluster.peer.NodeState;
@@ -105,8 +106,13 @@ public record NodeView(
         }
     }
 
-    /** It answers and does what it is there for. */
+    /** Tells whether the node leads or follows, and has a disk that takes writes. */
     public boolean healthy() {
+        return serves() && (disk == null || DiskLevel.valueOf(disk.level()).takesWrites());
+    }
+
+    /** Tells whether the node leads or follows, whatever the state of its disk. */
+    public boolean serves() {
         return state.equals(NodeState.LEADING.name()) || state.equals(NodeState.FOLLOWING.name());
     }
 

@@ -3,6 +3,7 @@ package io.shareddb.cluster.role;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.DiskLevel;
 import io.shareddb.cluster.peer.DiskStatus;
+import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.replication.engine.EngineInfo;
 import io.shareddb.replication.engine.EngineVersion;
@@ -16,12 +17,14 @@ import java.util.Optional;
 
 /** Who should lead instead of this node. Stateless. */
 final class LeaderChoice {
+    static final double LAG_SECONDS = 3;
+
     private LeaderChoice() {}
 
     /**
      * Voters that can take over, best first: those whose engine follows, then those that are not known to be in
-     * trouble, each by how much of the log they have. While one follows whose engine is of an older series, those with
-     * newer ones are left out.
+     * trouble. Within each group, a node whose applier lags comes last, and more of the log is better. While one
+     * follows whose engine is of an older series, those with newer ones are left out.
      */
     static List<NodeId> candidates(NodeId own, LogState log, List<PeerStatus> peers) {
         Map<NodeId, Integer> troubles = new HashMap<>();
@@ -36,9 +39,32 @@ final class LeaderChoice {
                 .filter(voter -> !newer(Optional.ofNullable(versions.get(voter)), oldest))
                 .filter(voter -> troubles.getOrDefault(voter, 1) < 2)
                 .sorted(Comparator.comparing((NodeId voter) -> troubles.getOrDefault(voter, 1))
+                        .thenComparing(voter -> lags(voter, peers))
                         .thenComparing(voter -> -log.matchIndex().getOrDefault(voter, 0L))
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
+    }
+
+    /** Tells whether the applier of {@code node} is so far behind that writes would wait noticeably for it. */
+    static boolean lags(NodeId node, List<PeerStatus> peers) {
+        return lastStatus(node, peers)
+                .filter(status -> status.lagSeconds() >= LAG_SECONDS)
+                .isPresent();
+    }
+
+    /** Tells whether {@code node} has reported a disk that takes no writes. */
+    static boolean lacksRoom(NodeId node, List<PeerStatus> peers) {
+        return lastStatus(node, peers)
+                .map(NodeStatus::disk)
+                .filter(disk -> !disk.level().takesWrites())
+                .isPresent();
+    }
+
+    private static Optional<NodeStatus> lastStatus(NodeId node, List<PeerStatus> peers) {
+        return peers.stream()
+                .filter(peer -> peer.member().id().equals(node))
+                .findFirst()
+                .map(PeerStatus::lastKnown);
     }
 
     /** Whether {@code candidate} said last that its engine follows and that it has room. */

@@ -229,6 +229,7 @@ final class LeadershipTransfer {
         log.info("{} hands leadership to {}: term={} {}", parts.own(), to, now.leadingTerm(), reason);
         transfer(to, failure -> {
             if (failure == null) {
+                transferTries = 0;
                 transfers.succeeded();
             } else {
                 transfers.failed();
@@ -262,6 +263,12 @@ final class LeadershipTransfer {
         if (!active() && wanted.isPresent() && !candidates.contains(wanted.get())) {
             told.completeExceptionally(
                     new OperationException(wanted.get() + " cannot lead now (expected: one of " + candidates + ")"));
+            return;
+        }
+        if (!active()
+                && wanted.isPresent()
+                && LeaderChoice.lacksRoom(wanted.get(), parts.peers().get())) {
+            told.completeExceptionally(new OperationException(wanted.get() + " cannot lead: its disk takes no writes"));
             return;
         }
         if (!active() && candidates.isEmpty() && how != Mode.LEAVE) {
