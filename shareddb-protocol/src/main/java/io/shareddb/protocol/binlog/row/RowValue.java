@@ -55,7 +55,7 @@ public final class RowValue {
             case RowColumn.TIME2 -> TemporalValue.time(row, meta);
             case RowColumn.DATETIME2 -> TemporalValue.datetime(row, meta);
             case RowColumn.TIMESTAMP2 -> TemporalValue.timestamp(row, meta);
-            case ColumnType.ENUM -> member(column, (int) unsigned(row, meta));
+            case ColumnType.ENUM -> member(column, unsigned(row, meta));
             case ColumnType.SET -> members(column, unsigned(row, meta));
             case ColumnType.STRING ->
                 padded(text(Fields.readSlice(row, unsigned(row, meta > 255 ? 2 : 1)), column), meta);
@@ -133,11 +133,13 @@ public final class RowValue {
     }
 
     /** 0 is what engines store for a value that was none of them. */
-    private static Object member(RowColumn column, int number) {
+    private static Object member(RowColumn column, long number) {
         if (number == 0) {
             return "";
         }
-        return number <= column.members().size() ? column.members().get(number - 1) : (Object) (long) number;
+        return number > 0 && number <= column.members().size()
+                ? column.members().get((int) number - 1)
+                : (Object) number;
     }
 
     private static Object members(RowColumn column, long bits) {
