@@ -29,6 +29,7 @@ import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Deque;
 import java.util.Map;
@@ -75,6 +76,16 @@ public final class ClusterServer implements AutoCloseable {
      * @throws io.shareddb.api.http.HttpBindException if the address cannot be had
      */
     public ClusterServer(InetSocketAddress bind, String self, Optional<NodeTls> tls, ClusterService service) {
+        this(bind, false, self, tls, service);
+    }
+
+    /** Listens on a free loopback port for connections that a {@code SharedPort} forwards with the PROXY protocol. */
+    public static ClusterServer behindSharedPort(String self, Optional<NodeTls> tls, ClusterService service) {
+        return new ClusterServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), true, self, tls, service);
+    }
+
+    private ClusterServer(
+            InetSocketAddress bind, boolean proxied, String self, Optional<NodeTls> tls, ClusterService service) {
         this.service = service;
         HttpHandler routes = new Routes()
                 .get("/v1/node", exchange -> JsonResponses.sendJson(exchange, 200, service.report()))
@@ -92,8 +103,8 @@ public final class ClusterServer implements AutoCloseable {
                 .blocking("POST", "/v1/management", this::management)
                 .blocking("GET", "/v1/snapshot", this::snapshot)
                 .handler();
-        this.server = tls.map(proof -> HttpServer.start(bind, proof, self, routes))
-                .orElseGet(() -> HttpServer.start(bind, withoutBrowsers(routes)));
+        this.server =
+                HttpServer.startForNodes(bind, proxied, tls, self, tls.isPresent() ? routes : withoutBrowsers(routes));
     }
 
     /** Without TLS a page could reach the port through a browser of this machine. */

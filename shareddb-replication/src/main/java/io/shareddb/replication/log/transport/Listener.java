@@ -22,7 +22,7 @@ final class Listener extends SimpleChannelInboundHandler<ByteBuf> {
     }
 
     @Override
-    public void channelActive(ChannelHandlerContext context) {
+    public void handlerAdded(ChannelHandlerContext context) {
         context.executor()
                 .schedule(
                         () -> {

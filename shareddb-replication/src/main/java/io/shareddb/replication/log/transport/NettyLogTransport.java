@@ -4,8 +4,11 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -69,6 +72,7 @@ public final class NettyLogTransport implements LogTransport {
             Optional<NodeTls> tls) {}
 
     private final Settings settings;
+    private final Optional<SharedPort> port;
     private final EventLoopGroup group;
     private final EventLoop loop;
     private final LoopThread thread;
@@ -81,7 +85,18 @@ public final class NettyLogTransport implements LogTransport {
     private @Nullable Channel server;
     private @Nullable Receiver receiver;
 
+    /** Creates a transport that listens on a port of its own. */
     public NettyLogTransport(Settings settings) {
+        this(settings, Optional.empty());
+    }
+
+    /**
+     * Creates a transport that may share its port. Either all nodes of a cluster share their ports, or none does.
+     *
+     * @param port replaces {@link Settings#bind}, and stays the caller's
+     */
+    public NettyLogTransport(Settings settings, Optional<SharedPort> port) {
+        this.port = port;
         this.settings = settings;
         this.group = EventLoops.start(1, "shareddb-log-" + settings.self());
         this.loop = group.next();
@@ -112,6 +127,10 @@ public final class NettyLogTransport implements LogTransport {
     @Override
     public void start(Receiver started) throws IOException {
         receiver = started;
+        if (port.isPresent()) {
+            port.get().deliverTo(this);
+            return;
+        }
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
                 .channel(EventLoops.serverChannel(group))
@@ -133,11 +152,26 @@ public final class NettyLogTransport implements LogTransport {
 
     /** Where this node listens, once started. */
     public InetSocketAddress address() {
+        if (port.isPresent()) {
+            return port.get().address();
+        }
         Channel bound = server;
         if (bound == null) {
             throw new IllegalStateException("not started");
         }
         return (InetSocketAddress) bound.localAddress();
+    }
+
+    /** Takes over a connection that the shared port has accepted and deregistered. Any thread. */
+    void adopt(Channel channel) {
+        loop.register(channel).addListener(registered -> {
+            if (registered.isSuccess() && !closed) {
+                initAccepted(channel);
+                channel.config().setAutoRead(true);
+            } else {
+                channel.close();
+            }
+        });
     }
 
     private void initAccepted(Channel channel) {
@@ -227,6 +261,15 @@ public final class NettyLogTransport implements LogTransport {
     }
 
     private void initDialled(Channel channel, Peer peer, InetSocketAddress address) {
+        if (port.isPresent()) {
+            channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelActive(ChannelHandlerContext context) {
+                    context.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {SharedPort.LOG_MARKER}));
+                    context.fireChannelActive().pipeline().remove(this);
+                }
+            });
+        }
         settings.tls().ifPresent(tls -> addTls(channel, tls.client(address.getHostString(), address.getPort())));
         channel.pipeline().addLast(new FrameDecoder(Hello.MAX_BYTES), new Dialler(this, peer));
     }
@@ -258,6 +301,7 @@ public final class NettyLogTransport implements LogTransport {
     @Override
     public void disconnect() {
         closed = true;
+        port.ifPresent(shared -> shared.deliverTo(null));
         Channel bound = server;
         if (bound != null) {
             bound.close();
