@@ -2,16 +2,30 @@ package io.shareddb.api.http;
 
 import io.shareddb.replication.tls.NodeTls;
 import io.undertow.Undertow;
-import io.undertow.Undertow.ListenerBuilder;
 import io.undertow.UndertowOptions;
+import io.undertow.connector.ByteBufferPool;
+import io.undertow.protocols.ssl.UndertowXnioSsl;
+import io.undertow.server.DefaultByteBufferPool;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.handlers.BlockingWriteTimeoutHandler;
 import io.undertow.server.handlers.GracefulShutdownHandler;
+import io.undertow.server.protocol.http.HttpOpenListener;
+import io.undertow.server.protocol.proxy.ProxyProtocolOpenListener;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
+import org.xnio.ChannelListener;
+import org.xnio.ChannelListeners;
+import org.xnio.IoUtils;
 import org.xnio.OptionMap;
 import org.xnio.Options;
+import org.xnio.StreamConnection;
+import org.xnio.Xnio;
+import org.xnio.XnioWorker;
+import org.xnio.channels.AcceptingChannel;
 
 /** An HTTP server on one address. Thread-safe. */
 public final class HttpServer implements AutoCloseable {
@@ -24,90 +38,116 @@ public final class HttpServer implements AutoCloseable {
     private static final int REQUEST_LIMIT_MILLIS = 30_000;
     private static final int IDLE_LIMIT_MILLIS = 120_000;
 
-    private final Undertow undertow;
+    private static final int BUFFER_BYTES = (16 << 10) - 20; // Undertow's default, which fits one TLS record
+
+    private final XnioWorker worker;
+    private final AcceptingChannel<StreamConnection> listener;
     private final GracefulShutdownHandler shutdown;
     private final InetSocketAddress address;
 
-    private HttpServer(Undertow undertow, GracefulShutdownHandler shutdown) {
-        this.undertow = undertow;
-        this.shutdown = shutdown;
-        this.address = (InetSocketAddress) undertow.getListenerInfo().get(0).getAddress();
+    /** Prepares each accepted connection, and then passes it to {@code http}. */
+    private interface Opening {
+        ChannelListener<StreamConnection> before(HttpOpenListener http, Function<SSLContext, UndertowXnioSsl> tls);
     }
 
-    /**
-     * Listens for anybody.
-     *
-     * @param bind where; port 0: any free one
-     * @throws HttpBindException if it cannot be had
-     */
-    public static HttpServer start(InetSocketAddress bind, HttpHandler handler) {
-        return startPublic(bind, handler, new ListenerBuilder().setType(Undertow.ListenerType.HTTP));
-    }
-
-    /**
-     * The same under TLS.
-     *
-     * @param tls with the certificate that clients see
-     */
-    public static HttpServer start(InetSocketAddress bind, SSLContext tls, HttpHandler handler) {
-        return startPublic(
-                bind,
-                handler,
-                new ListenerBuilder().setType(Undertow.ListenerType.HTTPS).setSslContext(tls));
-    }
-
-    /**
-     * Listens for nodes alone: nobody else gets as far as a request.
-     *
-     * @param bind where; port 0: any free one
-     * @param self this node's name in its log, which tells who was refused and why
-     * @throws HttpBindException if it cannot be had
-     */
-    public static HttpServer start(InetSocketAddress bind, NodeTls tls, String self, HttpHandler handler) {
-        ListenerBuilder listener = new ListenerBuilder()
-                .setType(Undertow.ListenerType.HTTPS)
-                .setSslContext(WatchedContext.of(tls, self)); // whose engines ask for certificates
-        return start(bind, handler, listener);
-    }
-
-    /** Strangers get a bounded share of the heap: further connections wait in the kernel's queue. */
-    private static HttpServer startPublic(InetSocketAddress bind, HttpHandler handler, ListenerBuilder listener) {
-        listener.setOverrideSocketOptions(OptionMap.create(
-                Options.CONNECTION_HIGH_WATER,
-                MAX_PUBLIC_CONNECTIONS,
-                Options.CONNECTION_LOW_WATER,
-                MAX_PUBLIC_CONNECTIONS));
-        return start(
-                bind,
-                BlockingWriteTimeoutHandler.builder()
-                        .writeTimeout(WRITE_LIMIT)
-                        .nextHandler(handler)
-                        .build(),
-                listener);
-    }
-
-    private static HttpServer start(InetSocketAddress bind, HttpHandler handler, ListenerBuilder listener) {
-        GracefulShutdownHandler shutdown = new GracefulShutdownHandler(new ErrorHandler(handler));
-        String host = bind.isUnresolved()
-                ? bind.getHostString() // fails below, naming it
-                : bind.getAddress().getHostAddress();
-        Undertow undertow = Undertow.builder()
-                .addListener(listener.setHost(host).setPort(bind.getPort()))
-                .setIoThreads(IO_THREADS)
-                .setWorkerThreads(WORKER_THREADS)
-                .setServerOption(UndertowOptions.MAX_ENTITY_SIZE, MAX_ENTITY_BYTES)
-                .setServerOption(UndertowOptions.REQUEST_PARSE_TIMEOUT, REQUEST_LIMIT_MILLIS)
-                .setServerOption(UndertowOptions.NO_REQUEST_TIMEOUT, IDLE_LIMIT_MILLIS)
-                .setServerOption(UndertowOptions.MAX_HEADER_SIZE, MAX_HEADER_BYTES)
-                .setHandler(shutdown)
+    private HttpServer(InetSocketAddress bind, int maxConnections, HttpHandler handler, Opening opening) {
+        shutdown = new GracefulShutdownHandler(new ErrorHandler(handler));
+        ByteBufferPool buffers = new DefaultByteBufferPool(true, BUFFER_BYTES, -1, 4);
+        HttpOpenListener http = new HttpOpenListener(buffers, httpOptions());
+        http.setRootHandler(shutdown);
+        Xnio xnio = Xnio.getInstance(Undertow.class.getClassLoader());
+        worker = xnio.createWorkerBuilder()
+                .setWorkerIoThreads(IO_THREADS)
+                .setCoreWorkerPoolSize(WORKER_THREADS)
+                .setMaxWorkerPoolSize(WORKER_THREADS)
                 .build();
         try {
-            undertow.start();
-        } catch (RuntimeException e) {
+            listener = worker.createStreamConnectionServer(
+                    bind,
+                    ChannelListeners.openListenerAdapter(
+                            opening.before(http, context -> new UndertowXnioSsl(xnio, OptionMap.EMPTY, context))),
+                    socketOptions(maxConnections));
+        } catch (IOException | RuntimeException e) {
+            worker.shutdownNow();
             throw new HttpBindException(
                     "cannot listen on " + bind.getHostString() + ":" + bind.getPort() + ": " + rootMessage(e), e);
         }
-        return new HttpServer(undertow, shutdown);
+        address = listener.getLocalAddress(InetSocketAddress.class);
+        listener.resumeAccepts();
+    }
+
+    private static OptionMap httpOptions() {
+        return OptionMap.builder()
+                .set(UndertowOptions.BUFFER_PIPELINED_DATA, true)
+                .set(UndertowOptions.MAX_ENTITY_SIZE, MAX_ENTITY_BYTES)
+                .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, REQUEST_LIMIT_MILLIS)
+                .set(UndertowOptions.NO_REQUEST_TIMEOUT, IDLE_LIMIT_MILLIS)
+                .set(UndertowOptions.MAX_HEADER_SIZE, MAX_HEADER_BYTES)
+                .getMap();
+    }
+
+    /** Connections beyond {@code maxConnections} wait in the kernel's queue, where they take none of the heap. */
+    private static OptionMap socketOptions(int maxConnections) {
+        return OptionMap.builder()
+                .set(Options.TCP_NODELAY, true)
+                .set(Options.REUSE_ADDRESSES, true)
+                .set(Options.BACKLOG, 1000)
+                .set(Options.CONNECTION_HIGH_WATER, maxConnections)
+                .set(Options.CONNECTION_LOW_WATER, maxConnections)
+                .getMap();
+    }
+
+    /**
+     * Starts a public server that speaks plain HTTP.
+     *
+     * @param bind the address to listen on; port 0 selects a free port
+     * @throws HttpBindException if the address cannot be bound
+     */
+    public static HttpServer start(InetSocketAddress bind, HttpHandler handler) {
+        return new HttpServer(bind, MAX_PUBLIC_CONNECTIONS, withWriteLimit(handler), (http, tls) -> http);
+    }
+
+    /**
+     * Starts a public server that speaks both HTTPS and plain HTTP on one port. The handler decides which requests it
+     * answers without TLS.
+     *
+     * @param context holds the certificate that clients see
+     * @throws HttpBindException if the address cannot be bound
+     */
+    public static HttpServer start(InetSocketAddress bind, SSLContext context, HttpHandler handler) {
+        return new HttpServer(
+                bind,
+                MAX_PUBLIC_CONNECTIONS,
+                withWriteLimit(handler),
+                (http, tls) -> new TlsDetector(http, tls.apply(context), Duration.ofMillis(REQUEST_LIMIT_MILLIS)));
+    }
+
+    /**
+     * Starts a server for other nodes.
+     *
+     * @param proxied whether each connection begins with a header of the PROXY protocol
+     * @param nodes refuses every peer without a node's certificate; empty for plain HTTP
+     * @param self the name of this node in log messages about refused peers
+     * @throws HttpBindException if the address cannot be bound
+     */
+    public static HttpServer startForNodes(
+            InetSocketAddress bind, boolean proxied, Optional<NodeTls> nodes, String self, HttpHandler handler) {
+        return new HttpServer(bind, Integer.MAX_VALUE, handler, (http, tls) -> {
+            Optional<UndertowXnioSsl> ssl = nodes.map(proof -> tls.apply(WatchedContext.of(proof, self)));
+            if (proxied) {
+                return new ProxyProtocolOpenListener(http, ssl.orElse(null), http.getBufferPool(), OptionMap.EMPTY);
+            }
+            return connection -> http.handleEvent(ssl.<StreamConnection>map(
+                            wrapper -> wrapper.wrapExistingConnection(connection, OptionMap.EMPTY, false))
+                    .orElse(connection));
+        });
+    }
+
+    private static HttpHandler withWriteLimit(HttpHandler handler) {
+        return BlockingWriteTimeoutHandler.builder()
+                .writeTimeout(WRITE_LIMIT)
+                .nextHandler(handler)
+                .build();
     }
 
     private static String rootMessage(Throwable e) {
@@ -127,6 +167,13 @@ public final class HttpServer implements AutoCloseable {
     @Override
     public void close() {
         shutdown.shutdown();
-        undertow.stop();
+        IoUtils.safeClose(listener);
+        worker.shutdown();
+        try {
+            worker.awaitTermination();
+        } catch (InterruptedException e) {
+            worker.shutdownNow();
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -26,7 +26,11 @@ public final class JsonResponses {
 
     /** Ends {@code exchange} with a problem. */
     public static void sendProblem(HttpServerExchange exchange, Problem problem) {
-        send(exchange, problem.status(), Problem.MEDIA_TYPE, json(problem));
+        if (ProblemPage.isWanted(exchange)) {
+            send(exchange, problem.status(), ProblemPage.MEDIA_TYPE, ProblemPage.of(problem));
+        } else {
+            send(exchange, problem.status(), Problem.MEDIA_TYPE, json(problem));
+        }
     }
 
     static void send(HttpServerExchange exchange, int status, String contentType, byte[] body) {

@@ -10,6 +10,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,7 +33,11 @@ class SourceCheckTest {
     void whatIsNotOpenAnswersThisMachineAlone(String client, String path, int status) throws Exception {
         InetSocketAddress source = new InetSocketAddress(client, 4711);
         SourceCheck guard = new SourceCheck(
-                exchange -> exchange.endExchange(), Set.of("/readyz"), other -> false, new CrossSiteCheck(() -> "db1"));
+                exchange -> exchange.endExchange(),
+                Set.of("/readyz"),
+                other -> false,
+                true,
+                new CrossSiteCheck(() -> "db1"));
         InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (HttpServer server =
                 HttpServer.start(bind, exchange -> guard.handleRequest(exchange.setSourceAddress(source)))) {
@@ -42,8 +47,42 @@ class SourceCheckTest {
 
             assertThat(answer.statusCode()).isEqualTo(status);
             if (status == 403) {
-                assertThat(answer.body()).contains("urn:shareddb:forbidden", "own machine only");
+                assertThat(answer.body()).contains("urn:shareddb:forbidden", "ALLOWED_CLIENTS");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "text/html,*/* | 192.0.2.1 | 307 | ''",
+                "application/json | 192.0.2.1 | 403 | ADMIN_TLS=off",
+                "text/html,*/* | 192.0.2.2 | 403 | <h1>"
+            })
+    void otherMachinesAreToldToUseTls(String accept, String client, int status, String text) throws Exception {
+        InetSocketAddress source = new InetSocketAddress(client, 4711);
+        SourceCheck guard = new SourceCheck(
+                exchange -> exchange.endExchange(),
+                Set.of(),
+                other -> other.getHostAddress().equals("192.0.2.1"),
+                true,
+                new CrossSiteCheck(() -> "db1"));
+        InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (HttpServer server =
+                HttpServer.start(bind, exchange -> guard.handleRequest(exchange.setSourceAddress(source)))) {
+            String place = "://127.0.0.1:" + server.address().getPort() + "/v1/cluster?a=b";
+            HttpResponse<String> answer = HttpClient.newHttpClient()
+                    .send(
+                            HttpRequest.newBuilder(URI.create("http" + place))
+                                    .header("Accept", accept)
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString());
+
+            assertThat(answer.statusCode()).isEqualTo(status);
+            assertThat(answer.body()).contains(text);
+            assertThat(answer.headers().firstValue("Location"))
+                    .isEqualTo(Optional.of("https" + place).filter(url -> status == 307));
         }
     }
 }

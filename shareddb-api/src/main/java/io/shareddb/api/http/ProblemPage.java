@@ -1,0 +1,45 @@
+package io.shareddb.api.http;
+
+import io.undertow.server.HttpServerExchange;
+import io.undertow.util.Headers;
+import io.undertow.util.Methods;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** Shows a {@link Problem} as a web page, so that a person in a browser never sees raw JSON. Stateless. */
+public final class ProblemPage {
+    static final String MEDIA_TYPE = "text/html; charset=utf-8";
+
+    private static final String PAGE = """
+            <!doctype html>
+            <html lang="en">
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <meta name="color-scheme" content="light dark">
+            <title>%1$s - Shared DB</title>
+            <body style="font: 1rem/1.5 system-ui, sans-serif; max-width: 40rem; margin: 4rem auto; padding: 0 1rem">
+            <h1>%1$s</h1>
+            <p>%2$s</p>
+            <p>%3$s</p>
+            <p><a href="/">Shared DB</a></p>
+            """;
+
+    private ProblemPage() {}
+
+    /** Tells whether a browser wants to display the response, and no script wants to read it. */
+    public static boolean isWanted(HttpServerExchange exchange) {
+        String accepted = exchange.getRequestHeaders().getFirst(Headers.ACCEPT);
+        return exchange.getRequestMethod().equals(Methods.GET) && accepted != null && accepted.startsWith("text/html,");
+    }
+
+    static byte[] of(Problem problem) {
+        return PAGE.formatted(escape(problem.title()), escape(problem.detail()), escape(problem.remedy()))
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String escape(@Nullable String text) {
+        return text == null
+                ? ""
+                : text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
+    }
+}
