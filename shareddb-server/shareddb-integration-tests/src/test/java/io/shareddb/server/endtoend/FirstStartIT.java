@@ -1,0 +1,84 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.server.SharedDbNode;
+import io.shareddb.server.SharedDbNodeBuilder;
+import io.shareddb.server.config.Setting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the settings that act when a node starts for the first time. */
+class FirstStartIT {
+    @TempDir
+    private Path directory;
+
+    private SharedDbNodeBuilder node(String... scripts) throws IOException {
+        Path init = Files.createDirectories(directory.resolve("init"));
+        for (int i = 0; i < scripts.length; i++) {
+            Files.writeString(init.resolve(i + ".sql"), scripts[i]);
+        }
+        int port = FreePorts.block(3);
+        return SharedDbNode.builder()
+                .dataDirectory(directory.resolve("data"))
+                .password("secret")
+                .ports(port, port + 1, port + 2)
+                .set(Setting.INIT_DB_NAME, "shop")
+                .set(Setting.INIT_SQL_DIR, init.toString());
+    }
+
+    private static List<String> query(SharedDbNode node, String user, String sql) throws SQLException {
+        String url = "jdbc:mysql://127.0.0.1:" + node.mysqlPort() + "/shop";
+        try (Connection connection = DriverManager.getConnection(url, user, "secret");
+                Statement statement = connection.createStatement()) {
+            return Engines.column(statement, sql);
+        }
+    }
+
+    @Test
+    void sqlFilesRunOnceAndInOrderBeforeTheNodeIsReady() throws Exception {
+        SharedDbNodeBuilder builder = node(
+                        "CREATE TABLE t (name VARCHAR(9)); CREATE USER app IDENTIFIED BY 'secret'; SELECT 1;", """
+                        DELIMITER //
+                        CREATE PROCEDURE fill() BEGIN INSERT INTO t VALUES ('Zo\u00eb'); END//
+                        DELIMITER ;
+                        CALL fill();
+                        GRANT SELECT ON shop.* TO app;
+                        """)
+                .set(Setting.ENGINE_OPTIONS, "--long-query-time=7");
+        for (int start = 0; start < 2; start++) {
+            try (SharedDbNode node = builder.start()) {
+                node.awaitReady(Duration.ofMinutes(2));
+
+                assertThat(query(node, "app", "SELECT name FROM t")).containsExactly("Zo\u00eb");
+                assertThat(query(node, "root", "SELECT @@GLOBAL.long_query_time = 7"))
+                        .containsExactly("1");
+            }
+        }
+    }
+
+    @Test
+    void failedSqlFileStopsTheNodeAtEveryStart() throws Exception {
+        SharedDbNodeBuilder builder = node("CREATE TABLE t (id INT);\nINSERT INTO missing VALUES (1);");
+        try (SharedDbNode node = builder.start()) {
+            assertThat(node.failure().toCompletableFuture().get(2, TimeUnit.MINUTES))
+                    .hasMessageContainingAll("0.sql, line 2", "missing");
+            assertThat(node.isReady()).isFalse();
+        }
+
+        assertThatThrownBy(builder::start).hasMessageContaining("INIT_SQL_DIR did not finish");
+    }
+}
