@@ -71,8 +71,8 @@ def rollback(port, rows):
     with connect(port) as c:
         seq = str(ask(c, "SELECT @@shareddb_seq")[0][0])
         ask(c, f"UPDATE {SCHEMA}.items SET k = k + 1 WHERE id < {CHANGED_ROWS}")
-    row(f"preview of a rollback of {CHANGED_ROWS:,} of {rows:,} rows, s", operate("/v1/rollback?dryRun=true", toSeq=seq))
-    row("that rollback, s", operate("/v1/rollback", toSeq=seq))
+    row(f"preview of a rollback of {CHANGED_ROWS:,} of {rows:,} rows, s", operate("/v1/restore?dryRun=true", toSeq=seq))
+    row("that rollback, s", operate("/v1/restore", toSeq=seq))
 
 
 def run(home, rows, processes):

@@ -65,7 +65,7 @@ PY
 }
 start_cluster() { # checkout, prefix of its targets, first MySQL port
   echo "starting a $2cluster of three nodes" >&2
-  "$1/shareddb" up --dir "$dir/$2cluster" --mysql-port "$3" --ui-port $(($3 + 10)) --api-port $(($3 + 20)) \
+  "$1/shareddb" up --dir "$dir/$2cluster" --client-port "$3" --admin-port $(($3 + 10)) --cluster-port $(($3 + 20)) \
     --password bench "${engine[@]}" >"$dir/$2up.log" 2>&1 &
   pids+=($!)
   for _ in $(seq 600); do

@@ -74,7 +74,7 @@ def main():
     with tempfile.TemporaryDirectory() as temporary:
         home = pathlib.Path(temporary) / "cluster"
         try:
-            start(home, 1, [], processes, "--set", "LOG_RETENTION_SIZE=20GB")
+            start(home, 1, [], processes, "--set", "HISTORY_RETENTION_SIZE=20GB")
             with connect(MYSQL) as connection:
                 ask(connection, "CREATE DATABASE bench")
                 ask(connection, "CREATE TABLE bench.rare (id INT PRIMARY KEY) SELECT 1 AS id")

@@ -92,8 +92,8 @@ def main():
     port = free_port()
     with tempfile.TemporaryDirectory(prefix="shareddb-idle.") as directory:
         environment = dict(
-            os.environ, DB_INIT_PASS=PASSWORD, CLUSTER_SIZE="1", DATA_DIR=directory, EXT_DB_PORT=str(port),
-            API_PORT=str(free_port()), RAFT_PORT=str(free_port()), UI_PORT=str(free_port()),
+            os.environ, DB_INIT_PASS=PASSWORD, CLUSTER_SIZE="1", DATA_DIR=directory, CLIENT_PORT=str(port),
+            CLUSTER_PORT=str(free_port()), ADMIN_PORT=str(free_port()),
             LOG_FILE=directory + "/operator.log", INIT_DB_NAME=options.database, ENGINE_BINARY=options.engine_binary)
         node = subprocess.Popen([HOME + "/shareddb", "server"], env=environment)
         clients = []

@@ -42,7 +42,7 @@ def start(directory, nodes, engine, processes, *more):
     with open(directory.with_suffix(".log"), "w") as log:
         processes.append(subprocess.Popen(
             [HOME / "shareddb", "up", "--nodes", str(nodes), "--dir", directory, "--password", PASSWORD, *engine, *more,
-             "--mysql-port", str(MYSQL), "--ui-port", str(UI), "--api-port", str(API)], stdout=log, stderr=log))
+             "--client-port", str(MYSQL), "--admin-port", str(UI), "--cluster-port", str(API)], stdout=log, stderr=log))
     for _ in range(600):
         ready = await_state({f"node{n + 1}": READY for n in range(nodes)}, 300, processes)
         if any(node["state"] == "LEADING" for node in ready.values()):

@@ -223,7 +223,7 @@ def main():
         with open(home / "up.log", "w") as log:
             processes.append(subprocess.Popen(
                 [HOME / "shareddb", "up", "--nodes", "2", "--dir", home / "cluster", "--password", PASSWORD, *engine,
-                 "--mysql-port", str(MYSQL), "--ui-port", str(UI), "--api-port", str(API)],
+                 "--client-port", str(MYSQL), "--admin-port", str(UI), "--cluster-port", str(API)],
                 stdout=log, stderr=log))
         nodes = await_state({"node1": ("LEADING", "FOLLOWING"), "node2": ("LEADING", "FOLLOWING")}, 180, processes)
         leader, donor = (1, 2) if nodes["node1"]["state"] == "LEADING" else (2, 1)
@@ -258,8 +258,8 @@ def run(home, options, engine, leader, donor, processes):
     writer.start()
     began = time.monotonic()
     spent = cpu(donor_pid), cpu(donor_engine)
-    settings = {"DB_INIT_PASS": PASSWORD, "NODE_NAME": "node3", "DATA_DIR": str(directory), "EXT_DB_PORT": str(MYSQL + 2),
-                "UI_PORT": str(UI + 2), "API_PORT": str(API + 4), "RAFT_PORT": str(API + 5), "LOG_FILE": str(directory / "operator.log"),
+    settings = {"DB_INIT_PASS": PASSWORD, "NODE_NAME": "node3", "DATA_DIR": str(directory), "CLIENT_PORT": str(MYSQL + 2),
+                "ADMIN_PORT": str(UI + 2), "CLUSTER_PORT": str(API + 2), "LOG_FILE": str(directory / "operator.log"),
                 "PEERS": f"127.0.0.1:{API},127.0.0.1:{API + 2}", "CLUSTER_SIZE": "2",
                 "CLUSTER_SECRET_FILE": str(home / "cluster" / "cluster.secret")}
     if engine:

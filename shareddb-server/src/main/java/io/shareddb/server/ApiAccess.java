@@ -21,11 +21,9 @@ import io.shareddb.api.store.ClusterTables;
 import io.shareddb.cluster.member.ClusterSecret.Purpose;
 import io.shareddb.server.access.ClientAddresses;
 import io.shareddb.server.config.NodeConfig;
-import io.shareddb.server.config.TlsConfig;
 import io.shareddb.server.layout.NodeLayout;
 import io.shareddb.server.management.EndpointAccounts;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
@@ -74,8 +72,7 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                 trust.sealer(Purpose.BROWSER_SESSIONS),
                 tables,
                 new EndpointAccounts(data, () -> node.view().history().accountsSeq()));
-        Predicate<InetAddress> others =
-                config.access().tls().ui() == TlsConfig.Ui.OFF ? client -> false : clients::allows;
+
         Predicate<String> readers = address -> config.access().secretsByAddress()
                 && Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(address))
                         .filter(clients::allows)
@@ -85,7 +82,7 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
         return new ApiAccess(
                 new ManagementAccess(
                         control,
-                        others,
+                        clients::allows,
                         node.tls(),
                         Optional.of(writer),
                         Optional.of(keys),

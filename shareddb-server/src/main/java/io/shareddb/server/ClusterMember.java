@@ -49,6 +49,7 @@ import io.shareddb.replication.log.ReplicatedLog;
 import io.shareddb.replication.log.raft.LogSettings;
 import io.shareddb.replication.log.raft.RaftReplicatedLog;
 import io.shareddb.replication.log.transport.NettyLogTransport;
+import io.shareddb.replication.log.transport.SharedPort;
 import io.shareddb.replication.outcome.CommitOutcomes;
 import io.shareddb.replication.snapshot.CopyForm;
 import io.shareddb.replication.snapshot.FileCopies;
@@ -143,6 +144,7 @@ final class ClusterMember implements AutoCloseable {
             Discovery discovery,
             HttpPeerClient peers,
             Optional<NodeTls> tls,
+            SharedPort port,
             Optional<EngineProcess> engine,
             Clients clients,
             Consumer<Throwable> failed,
@@ -156,7 +158,7 @@ final class ClusterMember implements AutoCloseable {
         NodeLayout layout = new NodeLayout(config.dataDirectory());
         logLock = new FileIdentity(layout.log().resolve("lock"));
         directory = new MemberDirectory(membership, own, store);
-        NettyLogTransport transport = opened.add("transport", transport(config, membership, id, tls));
+        NettyLogTransport transport = opened.add("transport", transport(port, membership, id, tls));
         RaftReplicatedLog raft = opened.add("log", openLog(config, layout, membership, id, transport));
         log = raft;
         replacement = new LogReplacement(local, this::peers, peers::remove, this::leaveLeadership, failed::accept);
@@ -272,16 +274,17 @@ final class ClusterMember implements AutoCloseable {
         });
     }
 
-    private NettyLogTransport transport(NodeConfig config, Membership membership, NodeId id, Optional<NodeTls> tls) {
-        return new NettyLogTransport(new NettyLogTransport.Settings(
-                membership.clusterId(),
-                id,
-                new InetSocketAddress(
-                        config.ports().bindAddress(), config.ports().raft()),
-                peer -> directory
-                        .member(peer)
-                        .map(member -> InetSocketAddress.createUnresolved(member.host(), member.raftPort())),
-                tls));
+    private NettyLogTransport transport(SharedPort port, Membership membership, NodeId id, Optional<NodeTls> tls) {
+        return new NettyLogTransport(
+                new NettyLogTransport.Settings(
+                        membership.clusterId(),
+                        id,
+                        port.address(),
+                        peer -> directory
+                                .member(peer)
+                                .map(member -> InetSocketAddress.createUnresolved(member.host(), member.apiPort())),
+                        tls),
+                Optional.of(port));
     }
 
     /** A disk that does not let a log be opened may be well again later; what it has lost or damaged will not. */

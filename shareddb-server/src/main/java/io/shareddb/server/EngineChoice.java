@@ -87,8 +87,8 @@ final class EngineChoice {
         if (config.engine().external().isEmpty() && Files.exists(data)) {
             throw new EngineException(
                     data + " holds an engine's files, but this node is in no cluster yet (expected: none."
-                            + " To adopt that database, run its engine yourself and name it with DB_COMPONENT_NAME and"
-                            + " DB_ENGINE_PORT; else move the folder away)");
+                            + " To adopt that database, run its engine yourself and name it with ENGINE_HOST and"
+                            + " ENGINE_PORT; else move the folder away)");
         }
     }
 
@@ -155,7 +155,8 @@ final class EngineChoice {
 
     /** The engine runs as the operator's user, so without a bound an account with FILE could read the cluster's secret. */
     private List<String> options(EngineBinaries binaries) throws IOException {
-        List<String> options = new ArrayList<>(tls(binaries));
+        List<String> options = new ArrayList<>(config.engine().options());
+        options.addAll(tls(binaries));
         options.add(
                 "--secure-file-priv=" + Files.createDirectories(layout.files()).toAbsolutePath());
         return options;

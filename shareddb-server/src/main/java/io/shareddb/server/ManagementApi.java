@@ -61,7 +61,7 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
      *
      * @param member empty until the node has joined its cluster
      * @param clients who may connect
-     * @param tls for {@code UI_TLS=on}
+     * @param tls for the admin port; empty if it speaks only plain HTTP
      */
     record Node(
             RuntimeSettings settings,
@@ -148,7 +148,7 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
                         cluster.monitor(),
                         nodes,
                         cluster.operations(),
-                        EndpointGroup.find(features, "PATCH", "/v1/config")));
+                        EndpointGroup.find(features, "PATCH", "/v1/settings")));
         features.addAll(backups.endpoints());
         features.add(new OriginalBackupEndpoints(backups.endpoints()));
         features.add(new DataEndpoints(data, backups::at));

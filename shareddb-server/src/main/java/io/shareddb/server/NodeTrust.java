@@ -54,10 +54,9 @@ public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<Clust
                     previous.map(other -> other.key(Purpose.NODE_AUTHORITY))));
         } else {
             log.warn(
-                    "{} takes whoever reaches its ports {} and {} for a node: CLUSTER_TLS=false",
+                    "{} takes whoever reaches its port {} for a node: CLUSTER_TLS=off",
                     config.nodeName(),
-                    config.ports().api(),
-                    config.ports().raft());
+                    config.ports().api());
         }
         return new NodeTrust(
                 tls,

@@ -39,6 +39,7 @@ import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.log.Members;
 import io.shareddb.replication.log.RemovedException;
 import io.shareddb.replication.log.raft.RaftReplicatedLog;
+import io.shareddb.replication.log.transport.SharedPort;
 import io.shareddb.replication.snapshot.CopyForm;
 import io.shareddb.replication.snapshot.SnapshotSource;
 import io.shareddb.server.access.Accounts;
@@ -65,6 +66,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -96,7 +98,7 @@ import org.slf4j.LoggerFactory;
  *         .set(Setting.CLUSTER_SECRET, "another one, long and random") // the same on all nodes
  *         .set(Setting.BIND_ADDRESS, "0.0.0.0")
  *         .set(Setting.ADVERTISE_HOST, "db1.example.org") // this node
- *         .set(Setting.WHITELIST, "10.0.0.0/8") // clients
+ *         .set(Setting.ALLOWED_CLIENTS, "10.0.0.0/8") // clients
  *         .peers("db1.example.org:7071", "db2.example.org:7071", "db3.example.org:7071")
  *         .start()) {
  *     node.awaitReady(Duration.ofMinutes(1)); // then connect to node.mysqlPort()
@@ -133,6 +135,8 @@ public final class SharedDbNode implements AutoCloseable {
     private final Optional<ClientCertificate> certificate;
     private final MySqlProxy proxy;
     private final ManagementApi management;
+    private final SharedPort clusterPort;
+    private final InitialData initialData;
     private volatile ClientAddresses listed;
     private volatile @Nullable ClusterMember member;
     private volatile @Nullable Operations operations;
@@ -180,7 +184,7 @@ public final class SharedDbNode implements AutoCloseable {
                     store,
                     start -> RaftReplicatedLog.reset(layout.log(), start.position(), start.members(), start.payload()));
             view = new ProxyView(own.id());
-            checkFree(config.ports().raft());
+
             clients = clientAddresses();
             certificate = clientCertificate();
             checkFree(config.ports().mysql());
@@ -190,6 +194,7 @@ public final class SharedDbNode implements AutoCloseable {
             }
             view.onChange(role -> listenIfServing(role.state(), role.readable()));
             settings.onChange(this::change);
+            initialData = new InitialData(config, proxy, failure::complete);
 
             management = ManagementApi.start(
                     new ManagementApi.Node(
@@ -209,9 +214,10 @@ public final class SharedDbNode implements AutoCloseable {
                             new PasswordInbox(layout),
                             request -> accounts(known -> known.password(request)),
                             management.audit()));
-            cleanup.add(
-                    "cluster API",
-                    new ClusterServer(address(config.ports().api()), config.nodeName(), trust.tls(), new Cluster()));
+            ClusterServer clusterApi = cleanup.add(
+                    "cluster API", ClusterServer.behindSharedPort(config.nodeName(), trust.tls(), new Cluster()));
+            clusterPort = cleanup.add(
+                    "cluster port", new SharedPort(address(config.ports().api()), clusterApi.address()));
         } catch (HttpBindException e) {
             cleanup.close();
             throw new IOException(e.getMessage(), e);
@@ -240,17 +246,17 @@ public final class SharedDbNode implements AutoCloseable {
             node = new SharedDbNode(config);
         } catch (IOException | UncheckedIOException | StateException e) {
             requireRoom(config.dataDirectory(), e);
+            requireWritable(config.dataDirectory(), e);
             throw e;
         }
         log.info(
-                "{} starts: id={} directory={} mysql={} api={} ui={} raft={}",
+                "{} starts: id={} directory={} client={} cluster={} admin={}",
                 config.nodeName(),
                 node.own.id(),
                 config.dataDirectory(),
                 config.ports().mysql(),
                 config.ports().api(),
-                config.ports().ui(),
-                config.ports().raft());
+                config.ports().ui());
         node.management.monitor().start();
         node.joining.start();
         return node;
@@ -267,6 +273,29 @@ public final class SharedDbNode implements AutoCloseable {
         }
     }
 
+    /** Names the cause and the remedy if permissions or a read-only mount explain {@code failure}. */
+    private static void requireWritable(Path directory, Exception failure) throws IOException {
+        Path existing = directory;
+        while (Files.notExists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        if (!Files.isWritable(existing)) {
+
+            throw new IOException(
+                    "DATA_DIR: the user " + uid() + " cannot write to " + existing
+                            + ". Mount it writable and run 'chown -R " + uid() + "' on it, or choose another DATA_DIR.",
+                    failure);
+        }
+    }
+
+    private static String uid() {
+        try {
+            return String.valueOf(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
+        } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
+            return System.getProperty("user.name"); // systems other than Linux
+        }
+    }
+
     private static Member own(NodeConfig config, LocalNode local) {
         Ports ports = config.ports();
         return new Member(
@@ -274,9 +303,8 @@ public final class SharedDbNode implements AutoCloseable {
                 config.nodeName(),
                 ports.advertiseHost(),
                 ports.advertisedMysql(),
-                ports.api(),
+                ports.advertisedApi(),
                 ports.ui(),
-                ports.raft(),
                 config.cluster().kind());
     }
 
@@ -295,7 +323,7 @@ public final class SharedDbNode implements AutoCloseable {
         }
     }
 
-    /** Reports a taken port at the start, although the log and the proxy open theirs later. */
+    /** Reports a taken port at the start, although the proxy opens it later. */
     private void checkFree(int port) throws IOException {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
@@ -316,8 +344,9 @@ public final class SharedDbNode implements AutoCloseable {
                 "login check",
                 new LoginCheck(
                         admitted,
-                        () -> settings.now().access().whitelist().stream()
-                                .anyMatch(address -> !LOOPBACK.contains(address)),
+                        () -> !config.ports().isLoopback()
+                                && settings.now().access().whitelist().stream()
+                                        .anyMatch(address -> !LOOPBACK.contains(address)),
                         view::accounts,
                         () -> view.history().accountsSeq()));
         Accounts accounts = config.access().leaderOnly()
@@ -355,7 +384,8 @@ public final class SharedDbNode implements AutoCloseable {
 
     private Optional<ClientCertificate> clientCertificate() throws IOException {
         TlsConfig tls = config.access().tls();
-        if (tls.mode() == TlsConfig.Mode.OFF && tls.ui() != TlsConfig.Ui.ON) {
+        if (tls.mode() == TlsConfig.Mode.OFF
+                && (!tls.adminRequired() || config.ports().isLoopback())) {
             return Optional.empty();
         }
         Optional<PeerTls> peers = trust.tls().map(nodes -> new PeerTls(nodes, PeerCredentials.USER));
@@ -387,9 +417,7 @@ public final class SharedDbNode implements AutoCloseable {
     }
 
     private Optional<SSLContext> uiTls() {
-        return certificate
-                .filter(made -> config.access().tls().ui() == TlsConfig.Ui.ON)
-                .map(ClientCertificate::jdkContext);
+        return certificate.filter(made -> config.access().tls().adminRequired()).map(ClientCertificate::jdkContext);
     }
 
     /** Becomes a member and starts what a member consists of. */
@@ -423,16 +451,18 @@ public final class SharedDbNode implements AutoCloseable {
                     discovery,
                     peerClient,
                     trust.tls(),
+                    clusterPort,
                     engine,
                     proxy.clients(),
                     failure::complete,
                     unfinished);
             member = joined;
             unfinished.forget();
-            InitialDatabase.wanted(config, joined);
+
             operations = new Operations(own, joined, peerClient);
             accountOperations = new AccountOperations(joined, view::accounts, peerClient);
             view.joined(joined);
+            initialData.watch(joined);
             joined.role().addListener(management.monitor().roleListener());
             joined.start();
         } catch (InterruptedException e) {
@@ -450,7 +480,7 @@ public final class SharedDbNode implements AutoCloseable {
      */
     public void awaitReady(Duration limit) throws InterruptedException, TimeoutException {
         long deadline = System.nanoTime() + limit.toNanos();
-        while (!ready()) {
+        while (!isReady()) {
             if (failure.isDone()) {
                 throw new IllegalStateException("node failed", failure.join());
             }
@@ -463,10 +493,11 @@ public final class SharedDbNode implements AutoCloseable {
         }
     }
 
-    private boolean ready() {
+    /** Tells whether clients can use this node now. Does not block. */
+    public boolean isReady() {
         NodeStatus now = status();
         boolean elected = now.state() == NodeState.LEADING || own.id().equals(now.leader());
-        boolean serving = elected ? now.writable() : now.state() == NodeState.FOLLOWING;
+        boolean serving = elected ? now.writable() && !initialData.isPending() : now.state() == NodeState.FOLLOWING;
         return serving && (now.readable() || witness()) && now.leader() != null;
     }
 
@@ -480,6 +511,9 @@ public final class SharedDbNode implements AutoCloseable {
         if (joined != null) {
             NodeStatus now = joined.status();
             listenIfServing(now.state(), now.readable()); // a node that reports that it serves must accept clients
+            if (now.writable() && initialData.isPending()) {
+                now = now.because(NodeStatus.INITIALIZING);
+            }
             if (now.writable() && view.fence().isClosed()) {
                 now = now.because(NodeStatus.RESTORING);
             }
@@ -688,12 +722,12 @@ public final class SharedDbNode implements AutoCloseable {
 
         @Override
         public CompletionStage<PeerReport> report(String address) {
-            return peerClient.report(PeerAddress.parse(address, config.ports().api()));
+            return peerClient.report(PeerAddress.parse(address, own.apiPort()));
         }
 
         @Override
         public CompletionStage<Member> announce(String address) {
-            return peerClient.announce(PeerAddress.parse(address, config.ports().api()), own);
+            return peerClient.announce(PeerAddress.parse(address, own.apiPort()), own);
         }
     }
 }

@@ -14,9 +14,7 @@ import java.util.Map;
 public final class SharedDbNodeBuilder {
     private final Map<Setting, String> settings = new EnumMap<>(Setting.class);
 
-    SharedDbNodeBuilder() {
-        settings.put(Setting.CLUSTER_SIZE, "1");
-    }
+    SharedDbNodeBuilder() {}
 
     /** Directory of this node alone; made if it is missing. */
     public SharedDbNodeBuilder dataDirectory(Path directory) {
@@ -42,14 +40,13 @@ public final class SharedDbNodeBuilder {
      *
      * @param mysql of the MySQL endpoint
      * @param ui of the management API
-     * @param api of the cluster API
-     * @param raft of the log
+     * @param api for the other nodes
+     *
      */
-    public SharedDbNodeBuilder ports(int mysql, int ui, int api, int raft) {
-        set(Setting.EXT_DB_PORT, String.valueOf(mysql));
-        set(Setting.UI_PORT, String.valueOf(ui));
-        set(Setting.API_PORT, String.valueOf(api));
-        return set(Setting.RAFT_PORT, String.valueOf(raft));
+    public SharedDbNodeBuilder ports(int mysql, int ui, int api) {
+        set(Setting.CLIENT_PORT, String.valueOf(mysql));
+        set(Setting.ADMIN_PORT, String.valueOf(ui));
+        return set(Setting.CLUSTER_PORT, String.valueOf(api));
     }
 
     /** Any other setting, written as in the environment. */

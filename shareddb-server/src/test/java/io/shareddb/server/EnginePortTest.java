@@ -56,8 +56,8 @@ class EnginePortTest {
     }
 
     private static NodeConfig node(int api, Map<String, String> more) {
-        Map<String, String> environment = new HashMap<>(Map.of(
-                "DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1", "API_PORT", "" + api, "RAFT_PORT", "" + (api + 1)));
+        Map<String, String> environment =
+                new HashMap<>(Map.of("DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1", "CLUSTER_PORT", "" + api));
         environment.putAll(more);
         return NodeConfig.read(environment, Map.of());
     }

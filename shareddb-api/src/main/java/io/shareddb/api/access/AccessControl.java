@@ -29,7 +29,7 @@ import java.util.Optional;
  * Authorization: Bearer local-…     who can read the node's directory, on its machine: everything
  * Authorization: Bearer sdb_…       a program with a token
  * Authorization: Basic …            a database account
- * Cookie: shareddb-session=…        a database account that logged in with POST /v1/session; what changes something
+ * Cookie: shareddb-session=…        a database account that logged in with POST /v1/login; what changes something
  *                                   needs X-CSRF-Token as well, with the value of the cookie shareddb-csrf
  * </pre>
  */

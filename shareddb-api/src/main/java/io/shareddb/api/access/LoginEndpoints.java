@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /** Login, logout, and who one is. Thread-safe. */
 public final class LoginEndpoints implements EndpointGroup {
     private static final Logger log = LoggerFactory.getLogger(LoginEndpoints.class);
-    private static final String PATH = "/v1/session";
+    private static final String PATH = "/v1/login";
     private static final String COOKIE = "cookie";
 
     private final AccessControl access;

@@ -28,8 +28,8 @@ public final class AuditTrail implements RequestListener {
     private static final String VERIFY = "POST /v1/audit/verify";
     private static final Set<String> READ_SECRET = Set.of(
             "GET /v1/secrets/{name}", "GET /secret/{key}", "GET /v1/backups/{id}/file", "GET /getbackupfile/{id}");
-    private static final String SETTINGS = "PATCH /v1/config";
-    private static final Set<String> LOGOUT = Set.of("DELETE /v1/session", "GET /logout");
+    private static final String SETTINGS = "PATCH /v1/settings";
+    private static final Set<String> LOGOUT = Set.of("DELETE /v1/login", "GET /logout");
     private static final Pattern FIRST_WORD =
             Pattern.compile("(?:[\\s(]++|/\\*.*?\\*/|(?:--|#)[^\\n]*+){0,20}+([A-Za-z]{1,20})", Pattern.DOTALL);
     private static final String QUERY = "POST /v1/query";

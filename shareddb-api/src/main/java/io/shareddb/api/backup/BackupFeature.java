@@ -49,7 +49,7 @@ public final class BackupFeature implements AutoCloseable {
     /**
      * Deletes what an earlier process has left, and starts the schedule.
      *
-     * @param changeSettings {@code PATCH /v1/config}
+     * @param changeSettings {@code PATCH /v1/settings}
      */
     public BackupFeature(
             BackupHost host,

@@ -39,7 +39,7 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("POST", "/v1/rollback", Scope.ADMIN, this::rollBack).at(Place.LEADER),
+                Endpoint.of("POST", "/v1/restore", Scope.ADMIN, this::rollBack).at(Place.LEADER),
                 Endpoint.of("POST", "/v1/backups/{id}/restore", Scope.ADMIN, this::restoreBackup)
                         .at(Place.LEADER),
                 Endpoint.of("GET", "/v1/previews/{id}", Scope.ADMIN, this::findPreview)

@@ -104,7 +104,7 @@ public final class HistoryEndpoints implements EndpointGroup {
                 Endpoint.of("GET", "/v1/transactions", Scope.OPERATE, limited(this::list)),
                 Endpoint.of("GET", "/v1/transactions/histogram", Scope.OPERATE, limited(this::chart)),
                 Endpoint.of("GET", "/v1/transactions/{seq}", Scope.OPERATE, limited(this::one)),
-                Endpoint.of("POST", "/v1/transactions/{seq}/revert", Scope.OPERATE, limited(this::revert)));
+                Endpoint.of("POST", "/v1/transactions/{seq}/undo", Scope.OPERATE, limited(this::revert)));
     }
 
     @Override

@@ -15,7 +15,7 @@ import javax.net.ssl.SSLContext;
  *
  * @param authenticator finds out who asks
  * @param others clients of other machines that get more than probes and metrics
- * @param tls encrypts; empty for plain HTTP
+ * @param tls is required of clients on other machines; empty for plain HTTP only
  * @param audit keeps who changed what; empty: nobody does
  * @param keys keeps responses for requests that are repeated; empty: nobody does
  * @param openMetrics whether {@code /metrics} answers everybody without a login

@@ -115,7 +115,10 @@ public final class ManagementServer implements AutoCloseable {
                 .toList();
         HttpHandler others = new Routes()
                 .get("/livez", exchange -> probe(exchange, service.status().state() != NodeState.STOPPED))
-                .get("/readyz", exchange -> probe(exchange, ready(service.member(), service.status()) && !lockedOut()))
+                .get(
+                        "/readyz",
+                        exchange -> probe(
+                                exchange, ready(service.member(), service.status()) && !lockedOut() && !initializing()))
                 .get("/primary", exchange -> probe(exchange, service.status().writable() && !lockedOut()))
                 .otherwise(new Pages(pages))
                 .handler();
@@ -132,7 +135,8 @@ public final class ManagementServer implements AutoCloseable {
         if (access.openMetrics()) {
             open.add("/metrics");
         }
-        HttpHandler checked = new SourceCheck(endpoints, open, access.others(), crossSite);
+        HttpHandler checked =
+                new SourceCheck(endpoints, open, access.others(), access.tls().isPresent(), crossSite);
         this.server = access.tls()
                 .map(tls -> HttpServer.start(bind, tls, checked))
                 .orElseGet(() -> HttpServer.start(bind, checked));
@@ -178,6 +182,10 @@ public final class ManagementServer implements AutoCloseable {
         return reads
                 && (disk == null || disk.level() != DiskLevel.FAILED)
                 && (status.state() == NodeState.FOLLOWING || status.state() == NodeState.LEADING);
+    }
+
+    private boolean initializing() {
+        return service.status().reason().contains(NodeStatus.INITIALIZING);
     }
 
     private boolean lockedOut() {

@@ -39,14 +39,14 @@ public final class SettingsEndpoints implements EndpointGroup {
     }
 
     /**
-     * {@code GET /v1/config}.
+     * {@code GET /v1/settings}.
      *
      * @param missing nodes that did not say what they have
      */
     record Config(List<SettingGroup> groups, List<String> missing) {}
 
     /**
-     * {@code PATCH /v1/config}.
+     * {@code PATCH /v1/settings}.
      *
      * @param changed all that was ever changed
      * @param missing nodes that do not have it yet: they get it when they are back
@@ -59,8 +59,8 @@ public final class SettingsEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/config", Scope.READ, this::config),
-                Endpoint.of("PATCH", "/v1/config", Scope.ADMIN, this::change).at(Place.LEADER),
+                Endpoint.of("GET", "/v1/settings", Scope.READ, this::config),
+                Endpoint.of("PATCH", "/v1/settings", Scope.ADMIN, this::change).at(Place.LEADER),
                 Endpoint.of("GET", "/v1/access", Scope.READ, request -> Response.json(service.access())),
                 Endpoint.of("GET", "/v1/access/check", Scope.READ, this::check));
     }
@@ -74,7 +74,7 @@ public final class SettingsEndpoints implements EndpointGroup {
         if (request.flag(NodeQuestions.HERE)) {
             return Response.json(new Config(service.groups(), List.of()));
         }
-        NodeQuestions.Answers answers = nodes.ask("/v1/config", request);
+        NodeQuestions.Answers answers = nodes.ask("/v1/settings", request);
         Map<String, Map<String, String>> values = new TreeMap<>(); // by setting, then by node
         answers.bodies().forEach((node, body) -> {
             for (JsonNode group : body.path("groups")) {

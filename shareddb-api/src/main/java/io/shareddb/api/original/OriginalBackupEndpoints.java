@@ -51,7 +51,7 @@ public record OriginalBackupEndpoints(List<EndpointGroup> features) implements E
                 change(
                         "/rollback",
                         "POST",
-                        "/v1/rollback",
+                        "/v1/restore",
                         request -> request.withBody(JsonResponses.json(
                                 Map.of("toSeq", request.json().path("seqNo").asText())))));
     }

@@ -68,7 +68,7 @@ public final class OriginalEndpoints implements EndpointGroup {
                                 log.dates().<Object>map(dates -> dates).orElse(Map.of()))),
                 Endpoint.of("GET", "/getLogsByTime", Scope.READ, request -> Response.json(entries(request))),
                 Endpoint.of("GET", "/isloggedin", Scope.READ, request -> text("OK")),
-                alias("GET", "/logout", "DELETE", "/v1/session"),
+                alias("GET", "/logout", "DELETE", "/v1/login"),
                 secret("GET", "GET"),
                 secret("POST", "PUT"),
                 secret("DELETE", "DELETE"));

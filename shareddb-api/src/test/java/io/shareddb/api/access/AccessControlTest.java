@@ -184,8 +184,7 @@ class AccessControlTest {
     }
 
     private HttpResponse<String> login(String user) throws Exception {
-        return send(
-                nodes.get(0), "POST", "/v1/session", "{\"user\":\"" + user + "\",\"password\":\"" + password + "\"}");
+        return send(nodes.get(0), "POST", "/v1/login", "{\"user\":\"" + user + "\",\"password\":\"" + password + "\"}");
     }
 
     private static Map<String, String> cookies(HttpResponse<?> answer) {
@@ -233,7 +232,7 @@ class AccessControlTest {
     @Test
     void logoutEndsTheSessionOnAllNodes() throws Exception {
         String session = "shareddb-session=" + cookies(login("root")).get("shareddb-session");
-        HttpResponse<String> gone = send(nodes.get(0), "DELETE", "/v1/session", "", "Cookie", session);
+        HttpResponse<String> gone = send(nodes.get(0), "DELETE", "/v1/login", "", "Cookie", session);
         assertThat(gone.statusCode()).isEqualTo(204);
         assertThat(cookies(gone)).containsEntry("shareddb-session", "");
         assertThat(status(nodes.get(0), "GET", "/v1/look", "Cookie", session)).isEqualTo(401);
@@ -259,7 +258,7 @@ class AccessControlTest {
         assertThat(send(
                                 nodes.get(1),
                                 "POST",
-                                "/v1/session",
+                                "/v1/login",
                                 "{\"user\":\"root\",\"password\":\"changed\"}",
                                 "Cookie",
                                 session)
@@ -271,7 +270,7 @@ class AccessControlTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             GET  | /v1/look    | X-Nothing     | 1
-            GET  | /v1/session | X-Nothing     | 1
+            GET  | /v1/login | X-Nothing     | 1
             GET  | /v1/look    | Authorization | Basic cm9vdDp3cm9uZw==
             GET  | /v1/look    | Authorization | Basic cm9vdA==
             GET  | /v1/look    | Authorization | Basic %
@@ -306,7 +305,7 @@ class AccessControlTest {
     @Test
     void whoCanReadTheNodesDirectoryNeedsNoPassword() throws Exception {
         HttpRequest question =
-                HttpRequest.newBuilder(nodes.get(0).uri("/v1/session")).build();
+                HttpRequest.newBuilder(nodes.get(0).uri("/v1/login")).build();
         assertThat(LocalClient.send(http, question, HttpResponse.BodyHandlers.ofString())
                         .body())
                 .isEqualTo("{\"user\":\"local\",\"scope\":\"admin\"}");

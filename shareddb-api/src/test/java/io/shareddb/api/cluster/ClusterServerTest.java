@@ -75,7 +75,7 @@ class ClusterServerTest {
     private static final Optional<NodeTls> TLS = tls("node1", "geheim");
     private static final NodeId CALLER = new NodeId("caller");
 
-    private final Member member = new Member(new NodeId("a"), "node1", "127.0.0.1", 3307, 7071, 8008, 7072);
+    private final Member member = new Member(new NodeId("a"), "node1", "127.0.0.1", 3307, 7071, 8008);
     private final Membership membership = new Membership("c1", "shop", List.of(member));
     private final Members log = new Members(7, List.of(member.id(), new NodeId("b")), List.of(member.id()));
     private final List<Member> announced = new CopyOnWriteArrayList<>();
@@ -154,7 +154,7 @@ class ClusterServerTest {
     private final PeerAddress address =
             new PeerAddress("127.0.0.1", server.address().getPort());
     private final Member donor = new Member(
-            new NodeId("a"), "node1", "127.0.0.1", 3307, server.address().getPort(), 8008, 7072);
+            new NodeId("a"), "node1", "127.0.0.1", 3307, server.address().getPort(), 8008);
     private final HttpPeerClient client = new HttpPeerClient(CALLER, tls("node2", "geheim"));
 
     private static Optional<NodeTls> tls(String node, String secret) {
@@ -217,7 +217,7 @@ class ClusterServerTest {
     void operationsAreDoneOrRefusedWithTheReason() {
         RemoveRequest removal = new RemoveRequest("b", false);
         assertThat(get(client.remove(address, removal))).isEqualTo(removal);
-        Member replica = new Member(new NodeId("r"), "r", "127.0.0.1", 3307, 7071, 8008, 7072, NodeKind.REPLICA);
+        Member replica = new Member(new NodeId("r"), "r", "127.0.0.1", 3307, 7071, 8008, NodeKind.REPLICA);
         assertThat(get(client.join(address, new JoinRequest("shop", replica, true, false))))
                 .isEqualTo(new JoinResult(membership, List.of(member, replica), null));
         get(client.announce(address, replica));

@@ -112,7 +112,7 @@ class ManagementServerTest {
 
         @Override
         public Member member() {
-            return new Member(A, "node1", "db1.example.org", 3307, 7071, 8008, 7072);
+            return new Member(A, "node1", "db1.example.org", 3307, 7071, 8008);
         }
 
         @Override
@@ -170,8 +170,7 @@ class ManagementServerTest {
         }
 
         private Member peer(String id, String name, int offset) {
-            return new Member(
-                    new NodeId(id), name, "127.0.0.1", 3306 + offset, 7070 + offset, 8007 + offset, 7080 + offset);
+            return new Member(new NodeId(id), name, "127.0.0.1", 3306 + offset, 7070 + offset, 8007 + offset);
         }
     }
 
@@ -266,8 +265,7 @@ class ManagementServerTest {
                     .build();
             HttpResponse<String> refused = send(order);
             assertThat(refused.statusCode()).isEqualTo(403);
-            assertThat(refused.body())
-                    .contains("/v1/cluster/switchover answers clients of the node's own machine only");
+            assertThat(refused.body()).contains("ALLOWED_CLIENTS");
         }
     }
 

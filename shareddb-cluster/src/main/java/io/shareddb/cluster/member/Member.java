@@ -10,13 +10,11 @@ import java.util.Objects;
  * @param name for people, for example {@code node1}
  * @param host address or name that the other nodes can reach
  * @param mysqlPort the MySQL endpoint, 1 to 65535
- * @param apiPort the cluster API
+ * @param apiPort the port for other nodes, which carries the cluster API and the log
  * @param uiPort the management API and pages
- * @param raftPort the log's transport
  * @param kind what it is there for; taken for FULL where it is missing
  */
-public record Member(
-        NodeId id, String name, String host, int mysqlPort, int apiPort, int uiPort, int raftPort, NodeKind kind) {
+public record Member(NodeId id, String name, String host, int mysqlPort, int apiPort, int uiPort, NodeKind kind) {
     public Member {
         kind = Objects.requireNonNullElse(kind, NodeKind.FULL);
         if (host.isBlank()) {
@@ -25,12 +23,11 @@ public record Member(
         checkPort("mysqlPort", mysqlPort);
         checkPort("apiPort", apiPort);
         checkPort("uiPort", uiPort);
-        checkPort("raftPort", raftPort);
     }
 
     /** One that votes. */
-    public Member(NodeId id, String name, String host, int mysqlPort, int apiPort, int uiPort, int raftPort) {
-        this(id, name, host, mysqlPort, apiPort, uiPort, raftPort, NodeKind.FULL);
+    public Member(NodeId id, String name, String host, int mysqlPort, int apiPort, int uiPort) {
+        this(id, name, host, mysqlPort, apiPort, uiPort, NodeKind.FULL);
     }
 
     private static void checkPort(String name, int port) {

@@ -113,14 +113,7 @@ final class SimulatedNodes {
 
         Member member() {
             return new Member(
-                    running().id(),
-                    "node" + number,
-                    "127.0.0.1",
-                    3300 + number,
-                    7000 + number,
-                    8000 + number,
-                    9000 + number,
-                    kind);
+                    running().id(), "node" + number, "127.0.0.1", 3300 + number, 7000 + number, 8000 + number, kind);
         }
 
         LocalNode running() {

@@ -53,7 +53,7 @@ public final class OneNode {
             throws InterruptedException {
         StateStore store = new FileStateStore(directory);
         LocalNode local = LocalNode.open(store, "node1"); // an id at the first start, the same one ever after
-        Member own = new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008, 7072);
+        Member own = new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008);
         Formation formation = new Formation(
                 local,
                 own,

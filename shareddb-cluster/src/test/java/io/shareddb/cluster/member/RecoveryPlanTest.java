@@ -17,9 +17,9 @@ class RecoveryPlanTest {
     @BeforeEach
     void form() {
         LocalNode node = LocalNode.open(store, "a");
-        Member own = new Member(node.id(), "a", "127.0.0.1", 3307, 7071, 8008, 7072);
+        Member own = new Member(node.id(), "a", "127.0.0.1", 3307, 7071, 8008);
         formation = new Membership(
-                "c1", "shop", List.of(own, new Member(new NodeId("b"), "b", "127.0.0.1", 3308, 7073, 8009, 7074)));
+                "c1", "shop", List.of(own, new Member(new NodeId("b"), "b", "127.0.0.1", 3308, 7073, 8009)));
         node.markFormed(node.agree(formation));
         plan = new RecoveryPlan("c1", "c2", node.id(), List.of(node.id()), 8, "today", false);
     }

@@ -55,14 +55,7 @@ class MembershipManagerTest {
 
     private static Member member(String id, int number, NodeKind kind) {
         return new Member(
-                new NodeId(id),
-                "node" + number,
-                "127.0.0.1",
-                3306 + number,
-                7070 + number,
-                8007 + number,
-                9070 + number,
-                kind);
+                new NodeId(id), "node" + number, "127.0.0.1", 3306 + number, 7070 + number, 8007 + number, kind);
     }
 
     private MembershipManager keeper(Optional<Duration> replaceAfter) {

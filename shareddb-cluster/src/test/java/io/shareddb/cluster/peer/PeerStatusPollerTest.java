@@ -61,7 +61,7 @@ class PeerStatusPollerTest {
             heard::add);
 
     private static Member member(String id, int apiPort) {
-        return new Member(new NodeId(id), "node-" + id, "127.0.0.1", 3307, apiPort, 8008, 7072);
+        return new Member(new NodeId(id), "node-" + id, "127.0.0.1", 3307, apiPort, 8008);
     }
 
     private PeerReport report(Member member, Membership of, long seq) {

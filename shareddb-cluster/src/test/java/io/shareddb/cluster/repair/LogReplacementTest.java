@@ -33,8 +33,8 @@ class LogReplacementTest {
     private int stepsDown;
 
     LogReplacementTest() {
-        Membership formation = new Membership(
-                "c1", "shop", List.of(new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008, 7072)));
+        Membership formation =
+                new Membership("c1", "shop", List.of(new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008)));
         local.agree(formation);
         local.markFormed(formation);
     }
@@ -54,7 +54,7 @@ class LogReplacementTest {
     }
 
     private void leader(boolean writable) {
-        Member member = new Member(new NodeId("b"), "node2", "127.0.0.1", 3308, 7073, 8009, 7074);
+        Member member = new Member(new NodeId("b"), "node2", "127.0.0.1", 3308, 7073, 8009);
         NodeStatus status = new NodeStatus(
                 writable ? NodeState.LEADING : NodeState.FOLLOWING,
                 "",

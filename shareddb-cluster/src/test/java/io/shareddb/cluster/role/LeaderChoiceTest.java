@@ -19,7 +19,7 @@ class LeaderChoiceTest {
     private static final NodeId OWN = new NodeId("own");
 
     private static PeerStatus follower(String name, double lagSeconds) {
-        Member member = new Member(new NodeId(name), name, "127.0.0.1", 3307, 7071, 8008, 7072);
+        Member member = new Member(new NodeId(name), name, "127.0.0.1", 3307, 7071, 8008);
         NodeStatus status =
                 new NodeStatus(NodeState.FOLLOWING, "", 1, OWN, false, true, 9, 5, lagSeconds, 1, null, null, null);
         return new PeerStatus(member, true, status, Duration.ZERO, "");

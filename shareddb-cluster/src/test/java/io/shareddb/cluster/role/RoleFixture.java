@@ -101,7 +101,7 @@ final class RoleFixture {
 
     /** The same with an engine that has come so far. */
     void addDonor(long appliedSeq) {
-        Member donor = new Member(OTHER, "node2", "127.0.0.1", 3308, 7072, 8009, 7082);
+        Member donor = new Member(OTHER, "node2", "127.0.0.1", 3308, 7072, 8009);
         NodeStatus status = new NodeStatus(
                 NodeState.FOLLOWING, "", 1, null, false, true, appliedSeq, appliedSeq, 0, 1, null, null, null);
         peers.add(new PeerStatus(donor, true, status, Duration.ZERO, ""));
@@ -109,7 +109,7 @@ final class RoleFixture {
 
     /** The other node says that it leads and what it knows to be committed. */
     void addLeader(long epoch, long committedSeq) {
-        Member leader = new Member(OTHER, "node2", "127.0.0.1", 3308, 7072, 8009, 7082);
+        Member leader = new Member(OTHER, "node2", "127.0.0.1", 3308, 7072, 8009);
         NodeStatus status = new NodeStatus(
                 NodeState.LEADING, "", epoch, OTHER, true, true, committedSeq, committedSeq, 0, 1, null, null, null);
         peers.add(new PeerStatus(leader, true, status, Duration.ZERO, ""));
@@ -117,7 +117,7 @@ final class RoleFixture {
 
     /** Another node that follows, with an engine of that version. */
     void addFollower(String version) {
-        Member follower = new Member(OTHER, "node2", "127.0.0.1", 3308, 7072, 8009, 7082);
+        Member follower = new Member(OTHER, "node2", "127.0.0.1", 3308, 7072, 8009);
         EngineSummary engine = new EngineSummary("MariaDB", version, 1, 3306);
         NodeStatus status =
                 new NodeStatus(NodeState.FOLLOWING, "", 1, null, false, true, 0, 0, 0, 1, engine, null, null);

@@ -46,7 +46,7 @@ class WitnessRoleTest {
 
     private static PeerStatus peer(NodeId id, NodeKind kind, NodeState state) {
         return new PeerStatus(
-                new Member(id, id.value(), "h", 1, 2, 3, 4, kind),
+                new Member(id, id.value(), "h", 1, 2, 3, kind),
                 true,
                 new NodeStatus(state, "", 1, null, false, true, 9, 9, 0, 1, null, null, null),
                 Duration.ZERO,

@@ -89,7 +89,7 @@ final class ClusterSimulation {
     /** A node with this number in its id, at an address of that place. */
     private static Member member(int number, int place) {
         int port = FIRST_PORT + place * 10;
-        return new Member(new NodeId("n" + number), "node" + number, "127.0.0.1", port, port + 1, port + 2, port + 3);
+        return new Member(new NodeId("n" + number), "node" + number, "127.0.0.1", port, port + 1, port + 2);
     }
 
     private @Nullable ModelNode at(PeerAddress address) {

@@ -239,8 +239,7 @@ final class ModelNode {
         }
         LocalNode local = LocalNode.open(store, own.name(), world.random());
         if (local.returning()) { // what an attempt to come back had begun is laid aside as well
-            own = new Member(
-                    local.id(), own.name(), own.host(), own.mysqlPort(), own.apiPort(), own.uiPort(), own.raftPort());
+            own = new Member(local.id(), own.name(), own.host(), own.mysqlPort(), own.apiPort(), own.uiPort());
             disk = new MemoryDisk("disk of " + own.id());
         }
         world.trace().accept(own.id() + " starts");

@@ -86,7 +86,7 @@ class StorageTest {
     }
 
     private static PeerStatus peer(String name, NodeKind kind, boolean reachable, NodeStatus status) {
-        Member member = new Member(new NodeId(name), name, "127.0.0.1", 1, 2, 3, 4, kind);
+        Member member = new Member(new NodeId(name), name, "127.0.0.1", 1, 2, 3, kind);
         return new PeerStatus(member, reachable, status, Duration.ZERO, "");
     }
 

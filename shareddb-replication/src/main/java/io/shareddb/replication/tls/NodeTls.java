@@ -202,7 +202,7 @@ public final class NodeTls {
             return refusesUs(message);
         }
         if (message.contains("SSL message") || message.startsWith("not an SSL/TLS record")) {
-            return "it does not speak TLS: it is no node, or has CLUSTER_TLS=false";
+            return "it does not speak TLS: it is no node, or has CLUSTER_TLS=off";
         }
         if (message.startsWith("Empty client certificate chain")) {
             return "it has no certificate: " + advice;

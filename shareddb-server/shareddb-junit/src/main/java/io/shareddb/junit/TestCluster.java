@@ -67,13 +67,13 @@ public final class TestCluster implements AutoCloseable {
         int first = FreePorts.block(PORTS_PER_NODE * size); // in the order of "shareddb up"
         StringBuilder peers = new StringBuilder();
         for (int i = 0; i < size; i++) {
-            peers.append(i == 0 ? "" : ",").append("127.0.0.1:").append(first + 2 * size + 2 * i);
+            peers.append(i == 0 ? "" : ",").append("127.0.0.1:").append(first + 2 * size + i);
         }
         settings.putIfAbsent(Setting.PEERS.name(), peers.toString());
         settings.putIfAbsent(Setting.CLUSTER_SIZE.name(), String.valueOf(size));
         for (int i = 0; i < size; i++) {
             nodes.add(new TestNode(i, directory, mode, settings)
-                    .setPorts(first + i, first + size + i, first + 2 * size + 2 * i));
+                    .setPorts(first + i, first + size + i, first + 2 * size + i));
         }
         log.info("test cluster created: nodes={} mode={} directory={}", size, mode, directory);
         Runtime.getRuntime().addShutdownHook(shutdownHook); // engines would outlive an interrupted run

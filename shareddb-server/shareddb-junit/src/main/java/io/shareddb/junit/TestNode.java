@@ -82,17 +82,17 @@ public final class TestNode {
 
     /** Returns the port for MySQL clients. */
     public int mysqlPort() {
-        return Integer.parseInt(setting(Setting.EXT_DB_PORT));
+        return Integer.parseInt(setting(Setting.CLIENT_PORT));
     }
 
     /** Returns the port of the management API and the web UI. */
     public int uiPort() {
-        return Integer.parseInt(setting(Setting.UI_PORT));
+        return Integer.parseInt(setting(Setting.ADMIN_PORT));
     }
 
     /** Returns the port on which other nodes call this one. */
     public int apiPort() {
-        return Integer.parseInt(setting(Setting.API_PORT));
+        return Integer.parseInt(setting(Setting.CLUSTER_PORT));
     }
 
     /** Returns the URL of the management API, without a trailing slash. */
@@ -116,16 +116,15 @@ public final class TestNode {
         return this;
     }
 
-    /** Sets the four ports for the next {@link #start} to {@code first} and the three that follow it. */
+    /** Sets the three ports for the next {@link #start} to {@code first} and the two that follow it. */
     public TestNode setPorts(int first) {
         return setPorts(first, first + 1, first + 2);
     }
 
     TestNode setPorts(int mysql, int ui, int api) {
-        return set(Setting.EXT_DB_PORT, String.valueOf(mysql))
-                .set(Setting.UI_PORT, String.valueOf(ui))
-                .set(Setting.API_PORT, String.valueOf(api))
-                .set(Setting.RAFT_PORT, String.valueOf(api + 1));
+        return set(Setting.CLIENT_PORT, String.valueOf(mysql))
+                .set(Setting.ADMIN_PORT, String.valueOf(ui))
+                .set(Setting.CLUSTER_PORT, String.valueOf(api));
     }
 
     /** Returns a copy of the operator's settings and other environment variables. */

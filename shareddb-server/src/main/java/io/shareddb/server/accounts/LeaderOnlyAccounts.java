@@ -46,7 +46,8 @@ public final class LeaderOnlyAccounts implements Accounts {
         return CompletableFuture.failedFuture(new SqlException(new ErrPacket(
                 OPTION_PREVENTS,
                 REJECTED,
-                "this node does not lead, and only the leader's node admits clients (AUTH_MASTER_ONLY): " + where)));
+                "this node does not lead, and only the leader's node admits clients (LOGIN_ON_LEADER_ONLY): "
+                        + where)));
     }
 
     @Override

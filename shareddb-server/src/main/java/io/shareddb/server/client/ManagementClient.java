@@ -69,7 +69,8 @@ public final class ManagementClient {
             return JSON.readTree(answer.body());
         } catch (JsonProcessingException e) {
             throw new UnreachableException(
-                    nodes.get(current) + " answers, but not as a node of Shared DB does (expected: its UI_PORT)", true);
+                    nodes.get(current) + " answers, but not as a node of Shared DB does (expected: its ADMIN_PORT)",
+                    true);
         }
     }
 

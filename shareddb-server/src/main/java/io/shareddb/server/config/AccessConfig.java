@@ -1,6 +1,7 @@
 package io.shareddb.server.config;
 
 import io.shareddb.server.routing.Consistency;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.Optional;
  * @param password its password then
  * @param engineAccounts every account of the engine may log in, not {@code user} alone
  * @param initialDatabase database that the first leader creates
+ * @param initialScripts a directory of SQL files that the first leader runs
  * @param whitelist addresses and networks that clients may connect from
  * @param flux application whose instances may connect as well
  * @param leaderOnly only the leader's node admits clients
@@ -28,6 +30,7 @@ public record AccessConfig(
         Secret password,
         boolean engineAccounts,
         Optional<String> initialDatabase,
+        Optional<Path> initialScripts,
         List<String> whitelist,
         Optional<FluxApplication> flux,
         boolean leaderOnly,
@@ -48,6 +51,7 @@ public record AccessConfig(
                 password,
                 engineAccounts,
                 initialDatabase,
+                initialScripts,
                 otherWhitelist,
                 flux,
                 leaderOnly,

@@ -3,7 +3,7 @@ package io.shareddb.server.config;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The form of {@code WHITELIST}'s elements. Stateless. */
+/** The form of {@code ALLOWED_CLIENTS}'s elements. Stateless. */
 final class AddressRule {
     private static final Pattern IPV4 =
             Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})(?:/(\\d{1,2}))?");

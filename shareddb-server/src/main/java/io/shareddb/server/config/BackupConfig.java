@@ -28,7 +28,7 @@ final class BackupConfig {
                 directory.isEmpty()
                         ? new NodeLayout(dataDirectory).dumps()
                         : Path.of(directory).toAbsolutePath(),
-                new BackupCodec(reader.text(Setting.BACKUP_KEY)),
+                new BackupCodec(reader.textOrFile(Setting.BACKUP_KEY)),
                 bucket(reader),
                 schedule(reader));
     }
@@ -53,7 +53,8 @@ final class BackupConfig {
         Matcher target =
                 TARGET.matcher(reader.text(Setting.BACKUP_TARGET, TARGET, "s3://bucket or s3://bucket/prefix"));
         Stream.of(Setting.BACKUP_S3_ACCESS_KEY, Setting.BACKUP_S3_SECRET_KEY)
-                .filter(key -> reader.text(key).isEmpty())
+                .filter(key ->
+                        !reader.given(key) && !reader.given(key.fileForm().orElseThrow()))
                 .forEach(key -> reader.problem(key, "a value, since BACKUP_TARGET is set"));
         String region = reader.text(Setting.BACKUP_S3_REGION);
         String endpoint = reader.text(Setting.BACKUP_S3_ENDPOINT, ENDPOINT, "a URL without a path");
@@ -65,8 +66,8 @@ final class BackupConfig {
                 withSlash(target.group(2)),
                 endpoint.isEmpty() ? "https://s3." + region + ".amazonaws.com/" : withSlash(endpoint),
                 region,
-                reader.text(Setting.BACKUP_S3_ACCESS_KEY),
-                reader.text(Setting.BACKUP_S3_SECRET_KEY)));
+                reader.textOrFile(Setting.BACKUP_S3_ACCESS_KEY),
+                reader.textOrFile(Setting.BACKUP_S3_SECRET_KEY)));
     }
 
     private static String withSlash(String text) {

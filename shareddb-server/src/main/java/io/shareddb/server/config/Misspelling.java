@@ -8,6 +8,8 @@ import java.util.Optional;
 final class Misspelling {
     private static final int MIN_LENGTH = 7; // shorter names of other programs are one edit away by chance
 
+    private static final int MIN_ALIAS_LENGTH = 8; // applications have their own APP_PORT and DB_PORTS
+
     private Misspelling() {}
 
     /**
@@ -16,7 +18,9 @@ final class Misspelling {
     static Optional<Setting> of(String variable) {
         String name = variable.startsWith(Setting.PREFIX) ? variable.substring(Setting.PREFIX.length()) : variable;
         return Arrays.stream(Setting.values())
-                .filter(setting -> similar(name, setting.name()))
+                .filter(setting -> similar(name, setting.name())
+                        || setting.aliases().stream()
+                                .anyMatch(alias -> alias.length() > MIN_ALIAS_LENGTH && similar(name, alias)))
                 .findFirst();
     }
 

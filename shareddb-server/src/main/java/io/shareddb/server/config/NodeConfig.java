@@ -55,6 +55,7 @@ public record NodeConfig(
                 jar,
                 engine.port(),
                 engine.memoryMegabytes(),
+                engine.options(),
                 engine.cache());
         return new NodeConfig(
                 nodeName,

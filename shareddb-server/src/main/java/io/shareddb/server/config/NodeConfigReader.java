@@ -3,9 +3,13 @@ package io.shareddb.server.config;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.replication.engine.managed.EngineBinaries;
+import io.shareddb.replication.engine.managed.UserOptions;
 import io.shareddb.server.routing.Consistency;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -22,16 +26,8 @@ final class NodeConfigReader {
     private static final Pattern DATABASE = Pattern.compile("([^\\x00-\\x1f`/\\\\.]{1,64})?");
     private static final Pattern USER = Pattern.compile("[^\\x00-\\x1f'\"`@\\\\]{1,80}");
     private static final Pattern HOST = Pattern.compile("[A-Za-z0-9.:_%-]*");
-    private static final Pattern FORMAT = Pattern.compile("text|json");
-    private static final Pattern LEVEL = Pattern.compile("ERROR|WARN|INFO|DEBUG");
 
-    private static final Pattern ACCOUNTS = Pattern.compile("operator|engine");
-    private static final Pattern TLS = Pattern.compile("require|prefer|off");
-    private static final Pattern UI_TLS = Pattern.compile("off|on|proxy");
-    private static final Pattern NODE_KIND = Pattern.compile("full|replica|witness");
-    private static final Pattern LEADER_SYNC = Pattern.compile("log|engine");
-    private static final Pattern STALE_READS = Pattern.compile("refuse|allow");
-    private static final Pattern CONSISTENCY = Pattern.compile("eventual|session|node|strong");
+    private static final String DOCUMENTATION_ADDRESS = "192.0.2.1"; // RFC 5737
 
     private NodeConfigReader() {}
 
@@ -50,7 +46,7 @@ final class NodeConfigReader {
                 access(reader, password),
                 limits(reader),
                 engine(reader),
-                StorageConfig.read(reader),
+                StorageConfig.read(reader, directory),
                 BackupConfig.read(reader, directory),
                 logging(reader),
                 reader.sources());
@@ -83,23 +79,12 @@ final class NodeConfigReader {
     private static LoggingConfig logging(SettingReader reader) {
         return new LoggingConfig(
                 optionalPath(reader, Setting.LOG_FILE),
-                reader.text(Setting.LOG_LEVEL, LEVEL, "ERROR, WARN, INFO or DEBUG"),
-                reader.text(Setting.LOG_FORMAT, FORMAT, "text or json").equals("json"));
+                reader.choice(Setting.LOG_LEVEL),
+                reader.choice(Setting.LOG_FORMAT).equals("json"));
     }
 
     private static Secret password(SettingReader reader) {
-        String file = reader.text(Setting.DB_INIT_PASS_FILE);
-        String password = reader.text(Setting.DB_INIT_PASS);
-        if (!file.isEmpty() && !password.isEmpty()) {
-            reader.problem(Setting.DB_INIT_PASS_FILE, "only one of DB_INIT_PASS and DB_INIT_PASS_FILE");
-        } else if (!file.isEmpty()) {
-            try {
-                password = Files.readString(Path.of(file)).strip();
-            } catch (IOException | InvalidPathException e) {
-                reader.problem(Setting.DB_INIT_PASS_FILE, "a readable file; " + e);
-                return new Secret("");
-            }
-        }
+        String password = reader.textOrFile(Setting.DB_INIT_PASS);
         if (password.isEmpty() || password.length() > 128 || password.chars().anyMatch(c -> c < ' ')) {
             reader.problem(Setting.DB_INIT_PASS, "1 to 128 characters, the same on every node");
         }
@@ -114,12 +99,12 @@ final class NodeConfigReader {
     }
 
     private static Ports ports(SettingReader reader) {
-        int mysql = reader.port(Setting.EXT_DB_PORT);
-        int api = reader.port(Setting.API_PORT);
-        int ui = reader.port(Setting.UI_PORT);
-        int raft = reader.port(Setting.RAFT_PORT);
-        List<Setting> names = List.of(Setting.EXT_DB_PORT, Setting.API_PORT, Setting.UI_PORT, Setting.RAFT_PORT);
-        List<Integer> values = List.of(mysql, api, ui, raft);
+        int mysql = reader.port(Setting.CLIENT_PORT);
+        int api = reader.port(Setting.CLUSTER_PORT);
+        int ui = reader.port(Setting.ADMIN_PORT);
+
+        List<Setting> names = List.of(Setting.CLIENT_PORT, Setting.CLUSTER_PORT, Setting.ADMIN_PORT);
+        List<Integer> values = List.of(mysql, api, ui);
         for (int i = 0; i < values.size(); i++) {
             int first = values.indexOf(values.get(i));
             if (first < i) {
@@ -132,20 +117,27 @@ final class NodeConfigReader {
             advertise = reader.text(Setting.FLUX_NODE_HOST_IP, HOST, "the machine's address, which FluxOS sets");
         }
         if (advertise.isEmpty()) {
-            advertise = bind.equals("0.0.0.0") || bind.equals("::") ? hostName() : bind;
+            advertise = bind.equals("0.0.0.0") || bind.equals("::") ? ownAddress() : bind;
         }
-        int advertised = reader.optionalPort(Setting.DB_PORT).orElse(mysql);
-        return new Ports(bind, advertise, mysql, advertised, api, ui, raft);
+        int advertised = reader.optionalPort(Setting.ADVERTISE_CLIENT_PORT).orElse(mysql);
+        return new Ports(bind, advertise, mysql, advertised, api, advertisedClusterPort(reader), ui);
+    }
+
+    /** Returns the cluster port as other nodes reach it, which is also the default port of the peers. */
+    static int advertisedClusterPort(SettingReader reader) {
+        return reader.port(
+                reader.given(Setting.ADVERTISE_CLUSTER_PORT) ? Setting.ADVERTISE_CLUSTER_PORT : Setting.CLUSTER_PORT);
     }
 
     private static ClusterConfig cluster(SettingReader reader) {
         String name = reader.text(Setting.CLUSTER_NAME, NAME, "1 to 63 letters, digits, '.', '_' and '-'");
-        int size = reader.number(Setting.CLUSTER_SIZE, 1, 9);
-        int defaultPort = reader.port(Setting.API_PORT);
+        int defaultPort = advertisedClusterPort(reader);
         List<PeerAddress> peers = reader.list(Setting.PEERS, text -> PeerAddress.parse(text, defaultPort));
         DiscoveryConfig discovery = DiscoveryConfig.read(reader);
-        if (!discovery.given() && size > 1 && peers.size() < size - 1) {
-            reader.problem(Setting.PEERS, "the " + (size - 1) + " other nodes, because CLUSTER_SIZE is " + size);
+        boolean alone = peers.isEmpty() && !discovery.given();
+        int size = reader.given(Setting.CLUSTER_SIZE) ? reader.number(Setting.CLUSTER_SIZE, 1, 9) : alone ? 1 : 3;
+        if (alone && size > 1) {
+            reader.problem(Setting.PEERS, "the other nodes, or DISCOVERY, because CLUSTER_SIZE is " + size);
         }
         return new ClusterConfig(
                 name,
@@ -153,7 +145,7 @@ final class NodeConfigReader {
                 peers,
                 discovery,
                 reader.duration(Setting.LEADER_TIMEOUT, Duration.ofMillis(300), Duration.ofMinutes(1)),
-                switch (reader.text(Setting.NODE_KIND, NODE_KIND, "full, replica or witness")) {
+                switch (reader.choice(Setting.NODE_KIND)) {
                     case "replica" -> NodeKind.REPLICA;
                     case "witness" -> NodeKind.WITNESS;
                     default -> NodeKind.FULL;
@@ -163,7 +155,7 @@ final class NodeConfigReader {
                         : Optional.of(
                                 reader.duration(Setting.REPLACE_AFTER, Duration.ofSeconds(10), Duration.ofDays(7))),
                 reader.given(Setting.ADOPT) ? reader.text(Setting.ADOPT, NAME, "the name of a node") : "",
-                reader.text(Setting.LEADER_SYNC, LEADER_SYNC, "log or engine").equals("engine"));
+                reader.choice(Setting.LEADER_SYNC).equals("engine"));
     }
 
     private static AccessConfig access(SettingReader reader, Secret password) {
@@ -171,14 +163,14 @@ final class NodeConfigReader {
         return new AccessConfig(
                 reader.text(Setting.DB_USER, USER, "1 to 80 characters without quotes, @ and \\"),
                 password,
-                reader.text(Setting.DB_ACCOUNTS, ACCOUNTS, "operator or engine").equals("engine"),
+                reader.choice(Setting.DB_ACCOUNTS).equals("all"),
                 database.isEmpty() ? Optional.empty() : Optional.of(database),
-                reader.list(Setting.WHITELIST, AddressRule::check),
+                readable(reader, Setting.INIT_SQL_DIR),
+                reader.list(Setting.ALLOWED_CLIENTS, AddressRule::check),
                 clientApplication(reader),
-                reader.flag(Setting.AUTH_MASTER_ONLY),
-                Consistency.of(reader.text(Setting.READ_CONSISTENCY, CONSISTENCY, "eventual, session, node or strong"))
-                        .orElse(Consistency.NODE),
-                reader.text(Setting.STALE_READS, STALE_READS, "refuse or allow").equals("allow"),
+                reader.flag(Setting.LOGIN_ON_LEADER_ONLY),
+                Consistency.of(reader.choice(Setting.READ_CONSISTENCY)).orElse(Consistency.NODE),
+                reader.choice(Setting.STALE_READS).equals("allow"),
                 reader.duration(Setting.LEADER_WAIT, Duration.ZERO, Duration.ofMinutes(10)),
                 tls(reader),
                 reader.flag(Setting.SECRETS_BY_ADDRESS),
@@ -187,7 +179,7 @@ final class NodeConfigReader {
     }
 
     private static TlsConfig tls(SettingReader reader) {
-        String mode = reader.text(Setting.CLIENT_TLS, TLS, "require, prefer or off");
+        String mode = reader.choice(Setting.CLIENT_TLS);
         Optional<Path> certificate = readable(reader, Setting.CLIENT_TLS_CERT);
         Optional<Path> key = readable(reader, Setting.CLIENT_TLS_KEY);
         if (certificate.isPresent() != key.isPresent()) {
@@ -201,18 +193,14 @@ final class NodeConfigReader {
                     case "require" -> TlsConfig.Mode.REQUIRE;
                     default -> TlsConfig.Mode.PREFER;
                 },
-                switch (reader.text(Setting.UI_TLS, UI_TLS, "off, on or proxy")) {
-                    case "on" -> TlsConfig.Ui.ON;
-                    case "proxy" -> TlsConfig.Ui.PROXY;
-                    default -> TlsConfig.Ui.OFF;
-                },
+                reader.choice(Setting.ADMIN_TLS).equals("require"),
                 certificate.flatMap(file -> key.map(its -> new TlsConfig.Files(file, its))));
     }
 
     private static Optional<Path> readable(SettingReader reader, Setting setting) {
         Optional<Path> file = optionalPath(reader, setting);
         if (file.isPresent() && !Files.isReadable(file.get())) {
-            reader.problem(setting, "a readable file");
+            reader.problem(setting, "a path that the user " + System.getProperty("user.name") + " can read");
         }
         return file;
     }
@@ -229,7 +217,7 @@ final class NodeConfigReader {
                 reader.number(Setting.MAX_CONNECTIONS, 1, 100_000),
                 reader.number(Setting.MAX_CONNECTIONS_PER_ADDRESS, 0, 100_000),
                 reader.number(Setting.MAX_UNAUTHENTICATED, 1, 100_000),
-                reader.number(Setting.MAX_PACKET_MEGABYTES, 1, 1024),
+                reader.mebibytes(Setting.MAX_PACKET_SIZE, 1, 1024),
                 reader.duration(Setting.HANDSHAKE_TIMEOUT, Duration.ofMillis(500), Duration.ofMinutes(10)),
                 reader.duration(Setting.IDLE_TIMEOUT, Duration.ofSeconds(1), Duration.ofDays(365)),
                 reader.duration(Setting.INTERACTIVE_TIMEOUT, Duration.ofSeconds(1), Duration.ofDays(365)),
@@ -243,22 +231,32 @@ final class NodeConfigReader {
             reader.problem(Setting.ENGINE_BINARY, "a program that can be executed");
         }
         Optional<Path> jar = readable(reader, Setting.ENGINE_JAR);
-        String host = reader.text(Setting.DB_COMPONENT_NAME, HOST, "a name or address");
-        int port = reader.port(Setting.DB_ENGINE_PORT);
+        String host = reader.text(Setting.ENGINE_HOST, HOST, "a name or address");
+        Optional<Integer> port = reader.optionalPort(Setting.ENGINE_PORT);
         String relayHost = reader.text(Setting.RELAY_HOST, HOST, "a name or address");
-        for (Setting managed : List.of(Setting.ENGINE_PORT, Setting.ENGINE_MEMORY_MEGABYTES)) {
+        for (Setting managed : List.of(Setting.ENGINE_OPTIONS, Setting.ENGINE_MEMORY)) {
             if (!host.isEmpty() && reader.given(managed)) {
-                reader.problem(managed, "empty: DB_COMPONENT_NAME says that somebody else runs the engine");
+                reader.problem(managed, "no value, because ENGINE_HOST names an external engine");
             }
         }
         return new EngineConfig(
-                host.isEmpty() ? Optional.empty() : Optional.of(new EngineConfig.Place(host, port)),
+                host.isEmpty() ? Optional.empty() : Optional.of(new EngineConfig.Place(host, port.orElse(3306))),
                 relayHost.isEmpty() ? Optional.empty() : Optional.of(relayHost),
                 binary,
                 jar,
-                reader.optionalPort(Setting.ENGINE_PORT),
-                reader.number(Setting.ENGINE_MEMORY_MEGABYTES, 16, 10_000_000),
+                host.isEmpty() ? port : Optional.empty(),
+                reader.mebibytes(Setting.ENGINE_MEMORY, 16, 10_000_000),
+                engineOptions(reader),
                 optionalPath(reader, Setting.ENGINE_CACHE).orElseGet(EngineBinaries::userCache));
+    }
+
+    private static List<String> engineOptions(SettingReader reader) {
+        try {
+            return UserOptions.parse(reader.text(Setting.ENGINE_OPTIONS));
+        } catch (IllegalArgumentException e) {
+            reader.problem(Setting.ENGINE_OPTIONS, String.valueOf(e.getMessage()));
+            return List.of();
+        }
     }
 
     static Optional<Path> optionalPath(SettingReader reader, Setting setting) {
@@ -281,6 +279,30 @@ final class NodeConfigReader {
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {
             return "localhost"; // a machine without a name; set NODE_NAME and ADVERTISE_HOST there
+        }
+    }
+
+    /**
+     * Returns an address of this machine that is not loopback. The host name is only the last resort, because the short
+     * name of a container or pod does not resolve on other machines.
+     */
+    private static String ownAddress() {
+        try {
+            InetAddress named = InetAddress.getLocalHost();
+            if (!named.isLoopbackAddress()) {
+                return named.getHostAddress();
+            }
+        } catch (UnknownHostException e) {
+            // The interfaces may still have an address.
+        }
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(
+                    new InetSocketAddress(DOCUMENTATION_ADDRESS, 9)); // selects the default route and sends nothing
+            return socket.getLocalAddress().isAnyLocalAddress()
+                    ? hostName()
+                    : socket.getLocalAddress().getHostAddress();
+        } catch (IOException | UncheckedIOException e) {
+            return hostName();
         }
     }
 }

@@ -1,5 +1,9 @@
 package io.shareddb.server.config;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +19,10 @@ import java.util.regex.Pattern;
 final class SettingReader {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
 
-    private static final Pattern BYTES = Pattern.compile("(\\d{1,6})(MB|GB|TB)");
+    private static final Pattern BYTES = Pattern.compile("(\\d{1,7})([MGT])(i?)B");
+
+    /** Replaces a value whose file has a problem, so that the value is not also reported as missing. */
+    private static final String UNREADABLE = "unreadable";
 
     private final SettingSources sources;
     private final List<String> problems = new ArrayList<>();
@@ -93,23 +100,60 @@ final class SettingReader {
         return min;
     }
 
-    /** A number of bytes, decimal units; {@code min} after noting a problem. */
+    /** Reads a size in bytes, or notes a problem and returns {@code min}. */
     long bytes(Setting setting, long min) {
         Matcher matcher = BYTES.matcher(sources.text(setting));
         if (matcher.matches()) {
             long number = Long.parseLong(matcher.group(1));
-            long value =
-                    switch (matcher.group(2)) {
-                        case "MB" -> number * 1_000_000;
-                        case "GB" -> number * 1_000_000_000;
-                        default -> number * 1_000_000_000_000L;
-                    };
+            long unit = matcher.group(3).isEmpty() ? 1000 : 1024;
+            long value = (long) (number * Math.pow(unit, 2 + "MGT".indexOf(matcher.group(2))));
             if (value >= min) {
                 return value;
             }
         }
-        problem(setting, "at least " + min / 1_000_000 + "MB, written as 500MB, 10GB or 2TB");
+        problem(setting, "at least " + min / 1_000_000 + "MB, written as 500MB, 10GB or 2GiB");
         return min;
+    }
+
+    /** Reads a size in whole mebibytes, or notes a problem and returns {@code min}. */
+    int mebibytes(Setting setting, int min, int max) {
+        long size = bytes(setting, min * 1_000_000L) >> 20;
+        if (size > max) {
+            problem(setting, "at most " + max + "MiB");
+        }
+        return (int) Math.max(min, Math.min(size, max));
+    }
+
+    /** Reads one of the setting's {@linkplain Setting#choices() choices}. */
+    String choice(Setting setting) {
+        List<String> choices = setting.choices();
+        if (!choices.contains(text(setting))) {
+            int last = choices.size() - 1;
+            problem(setting, String.join(", ", choices.subList(0, last)) + " or " + choices.get(last));
+        }
+        return text(setting);
+    }
+
+    /** Reads a value that may also be given in a file. Returns an empty text if it is not set. */
+    String textOrFile(Setting setting) {
+        Setting fileForm = setting.fileForm().orElseThrow();
+        if (!given(fileForm)) {
+            return text(setting);
+        }
+        if (given(setting)) {
+            problem(fileForm, "only one of " + setting.name() + " and " + fileForm.name());
+            return text(setting);
+        }
+        try {
+            String content = Files.readString(Path.of(text(fileForm))).strip();
+            if (!content.isEmpty()) {
+                return content;
+            }
+            problem(fileForm, "a file that is not empty");
+        } catch (IOException | InvalidPathException e) {
+            problem(fileForm, "a file that the user " + System.getProperty("user.name") + " can read");
+        }
+        return UNREADABLE;
     }
 
     /** Elements separated by commas; blanks around them and empty ones are dropped. */

@@ -13,12 +13,19 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Settings as text, and where each was given: flags come before the environment, which comes before the file. Immutable. */
 public final class SettingSources {
     /** The command line reads these, often in the shell from which nodes are started. */
     private static final Set<String> OF_CLIENTS =
             Set.of("SHAREDDB_URL", "SHAREDDB_TOKEN", "SHAREDDB_USER", "SHAREDDB_PASSWORD", "SHAREDDB_PROFILE");
+
+    /** Kubernetes and Docker's links describe each service of a network with such variables and values. */
+    private static final Pattern SERVICE_VARIABLE =
+            Pattern.compile(".*_(SERVICE_(HOST|PORT.*)|PORT_\\d+_(TCP|UDP|SCTP).*)");
+
+    private static final Pattern SERVICE_URL = Pattern.compile("(tcp|udp|sctp)://");
 
     private final Map<Setting, String> values = new EnumMap<>(Setting.class);
     private final Map<Setting, String> sources = new EnumMap<>(Setting.class);
@@ -76,6 +83,10 @@ public final class SettingSources {
     private void addEnvironment(Map<String, String> environment) {
         new TreeMap<>(environment).forEach((variable, value) -> {
             Optional<Setting> setting = Setting.ofVariable(variable);
+            if (SERVICE_VARIABLE.matcher(variable).matches()
+                    || SERVICE_URL.matcher(value).lookingAt()) {
+                return;
+            }
             if (setting.isPresent()) {
                 addVariable(setting.get(), variable, value.strip());
             } else if (!OF_CLIENTS.contains(variable)
@@ -87,10 +98,10 @@ public final class SettingSources {
     }
 
     private void addVariable(Setting setting, String variable, String value) {
-        String former = values.put(setting, value);
+        String former = value.isEmpty() ? null : values.put(setting, value);
         if (former != null && !former.equals(value)) {
-            problems.add(variable + ": given twice with different values (expected: one of " + setting.name() + " and "
-                    + Setting.PREFIX + setting.name() + ")");
+            problems.add(variable + ": given twice with different values (expected: only one variable for "
+                    + setting.name() + ")");
         }
     }
 
@@ -113,7 +124,8 @@ public final class SettingSources {
     }
 
     private void unknown(String name, Optional<String> meant) {
-        String hint = meant.map(known -> "did you mean " + known + "?").orElse("a setting of docs/configuration.md");
+        String hint =
+                meant.map(known -> "did you mean " + known + "?").orElse("a setting of docs/reference/settings.md");
         problems.add(name + ": unknown setting (expected: " + hint + ")");
     }
 }

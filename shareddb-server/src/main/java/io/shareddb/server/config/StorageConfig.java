@@ -1,6 +1,7 @@
 package io.shareddb.server.config;
 
 import io.shareddb.cluster.storage.StorageLimits;
+import java.nio.file.Path;
 import java.time.Duration;
 
 /** The rules of the settings that say what a node may take of its disk. Stateless. */
@@ -10,16 +11,40 @@ final class StorageConfig {
 
     private StorageConfig() {}
 
-    static StorageLimits read(SettingReader reader) {
-        long warn = reader.bytes(Setting.DISK_WARN, MIN_REFUSE_BYTES);
-        long refuse = reader.bytes(Setting.DISK_REFUSE, MIN_REFUSE_BYTES);
+    static StorageLimits read(SettingReader reader, Path dataDirectory) {
+        return read(reader, diskBytes(dataDirectory));
+    }
+
+    /** Reads the limits. The defaults shrink with {@code diskBytes}, so that an empty small disk is not nearly full. */
+    static StorageLimits read(SettingReader reader, long diskBytes) {
+        long refuse = size(reader, Setting.DISK_REFUSE, MIN_REFUSE_BYTES, Math.min(diskBytes / 100 * 8, 512_000_000));
+        long warn = size(
+                reader,
+                Setting.DISK_WARN,
+                MIN_REFUSE_BYTES,
+                Math.max(refuse, Math.min(diskBytes / 100 * 15, 2_000_000_000)));
         if (warn < refuse) {
-            reader.problem(Setting.DISK_WARN, "at least DISK_REFUSE, which is " + reader.text(Setting.DISK_REFUSE));
+            reader.problem(Setting.DISK_WARN, "at least DISK_REFUSE, which is " + refuse / 1_000_000 + "MB");
         }
         return new StorageLimits(
-                reader.bytes(Setting.LOG_RETENTION_SIZE, MIN_LOG_BYTES),
-                reader.duration(Setting.LOG_RETENTION_AGE, Duration.ofMinutes(1), Duration.ofDays(3650)),
+                size(reader, Setting.HISTORY_RETENTION_SIZE, MIN_LOG_BYTES, Math.min(diskBytes / 5, 4_000_000_000L)),
+                reader.duration(Setting.HISTORY_RETENTION_AGE, Duration.ofMinutes(1), Duration.ofDays(3650)),
                 warn,
                 refuse);
+    }
+
+    private static long size(SettingReader reader, Setting setting, long min, long byDefault) {
+        return reader.given(setting) ? reader.bytes(setting, min) : Math.max(min, byDefault);
+    }
+
+    /** Returns the size of the file system on which {@code directory} is, or will be created. */
+    private static long diskBytes(Path directory) {
+        for (Path path = directory; path != null; path = path.getParent()) {
+            long bytes = path.toFile().getTotalSpace();
+            if (bytes > 0) {
+                return bytes;
+            }
+        }
+        return Long.MAX_VALUE;
     }
 }

@@ -7,18 +7,10 @@ import java.util.Optional;
  * TLS with clients.
  *
  * @param mode whether they may or must use it on the MySQL endpoint
- * @param ui of the management API
+ * @param adminRequired whether other machines must use TLS on the admin port
  * @param files a given certificate; empty for a self-made one
  */
-public record TlsConfig(Mode mode, Ui ui, Optional<Files> files) {
-    /** TLS of the management API. */
-    public enum Ui {
-        /** None, so that passwords must not come from other machines. */
-        OFF,
-        ON,
-        /** Somebody in front of the node does it. */
-        PROXY
-    }
+public record TlsConfig(Mode mode, boolean adminRequired, Optional<Files> files) {
 
     /** Whether clients may or must use TLS. */
     public enum Mode {

@@ -8,23 +8,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** The rules of the settings that say who is a node. Stateless. */
 final class TrustReader {
-    private static final Pattern LOOPBACK = Pattern.compile("127\\.[0-9.]+|::1|localhost");
 
     private TrustReader() {}
 
     static TrustConfig read(SettingReader reader, ClusterConfig cluster, Ports ports, Path dataDirectory) {
-        String previous = reader.text(Setting.CLUSTER_SECRET_PREVIOUS);
-        boolean tls = reader.flag(Setting.CLUSTER_TLS);
-        if (!tls && !LOOPBACK.matcher(ports.bindAddress()).matches()) {
+        String previous = reader.textOrFile(Setting.CLUSTER_SECRET_PREVIOUS);
+        boolean tls = !reader.choice(Setting.CLUSTER_TLS).equals("off");
+        if (!tls && !ports.isLoopback()) {
             reader.problem(
-                    Setting.CLUSTER_TLS, "true: others than this machine reach BIND_ADDRESS " + ports.bindAddress());
+                    Setting.CLUSTER_TLS, "require, because other machines reach BIND_ADDRESS " + ports.bindAddress());
         }
         Optional<Secret> secret = secret(reader, dataDirectory);
-        if (secret.isEmpty() && !cluster.alone(new PeerAddress(ports.advertiseHost(), ports.api()))) {
+        if (secret.isEmpty() && !cluster.alone(new PeerAddress(ports.advertiseHost(), ports.advertisedApi()))) {
             reader.problem(
                     Setting.CLUSTER_SECRET,
                     "the same long, random text on all nodes, for example from 'openssl rand -hex 32', here or in the file that"
@@ -36,15 +34,10 @@ final class TrustReader {
 
     /** As given; else what this node made for itself when it was alone. */
     private static Optional<Secret> secret(SettingReader reader, Path dataDirectory) {
-        String secret = reader.text(Setting.CLUSTER_SECRET);
-        Optional<Path> given = NodeConfigReader.optionalPath(reader, Setting.CLUSTER_SECRET_FILE);
-        if (!secret.isEmpty()) {
-            if (given.isPresent()) {
-                reader.problem(Setting.CLUSTER_SECRET_FILE, "only one of CLUSTER_SECRET and CLUSTER_SECRET_FILE");
-            }
-            return Optional.of(new Secret(secret));
-        }
-        return given.or(() -> ClusterSecretFile.find(dataDirectory)).map(file -> read(reader, file));
+        String secret = reader.textOrFile(Setting.CLUSTER_SECRET);
+        return secret.isEmpty()
+                ? ClusterSecretFile.find(dataDirectory).map(file -> read(reader, file))
+                : Optional.of(new Secret(secret));
     }
 
     private static Secret read(SettingReader reader, Path file) {

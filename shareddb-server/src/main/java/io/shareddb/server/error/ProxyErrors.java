@@ -43,7 +43,11 @@ public final class ProxyErrors {
     }
 
     public static ErrPacket addressRefused(String address) {
-        return new ErrPacket(1130, null, "Host '" + address + "' is not allowed to connect to this Shared DB node");
+        return new ErrPacket(
+                1130,
+                null,
+                "Host '" + address
+                        + "' is not allowed to connect to this Shared DB node; add it to the setting ALLOWED_CLIENTS");
     }
 
     public static ErrPacket accessDenied(String user, String address, boolean password) {

@@ -30,17 +30,16 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
             Setting.LOG_FILE,
             Setting.BIND_ADDRESS,
             Setting.ADVERTISE_HOST,
-            Setting.EXT_DB_PORT,
-            Setting.DB_PORT,
-            Setting.UI_PORT,
-            Setting.UI_TLS, // all is on this machine
-            Setting.API_PORT,
-            Setting.RAFT_PORT,
+            Setting.CLIENT_PORT,
+            Setting.ADVERTISE_CLIENT_PORT,
+            Setting.ADMIN_PORT,
+            Setting.ADMIN_TLS, // all is on this machine
+            Setting.CLUSTER_PORT,
+            Setting.ADVERTISE_CLUSTER_PORT,
             Setting.CLUSTER_SIZE,
             Setting.PEERS,
             Setting.DB_INIT_PASS_FILE,
-            Setting.DB_COMPONENT_NAME,
-            Setting.DB_ENGINE_PORT,
+            Setting.ENGINE_HOST,
             Setting.ENGINE_PORT,
             Setting.RELAY_HOST);
 
@@ -61,9 +60,9 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
      * @param mysqlPort of its MySQL endpoint
      * @param uiPort of its management API
      * @param apiPort of its cluster API
-     * @param raftPort of its log
+     *
      */
-    record NodePlan(String name, NodeLayout layout, int mysqlPort, int uiPort, int apiPort, int raftPort) {
+    record NodePlan(String name, NodeLayout layout, int mysqlPort, int uiPort, int apiPort) {
         /** URL of its management API, without a slash at the end. */
         String url() {
             return "http://" + HOST + ":" + uiPort;
@@ -71,8 +70,7 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
     }
 
     /**
-     * The first node has the ports given; for the next ones MySQL and UI ports follow by one, cluster API and log by
-     * two.
+     * Plans {@code count} nodes. The first node has the given ports, and each further node adds one to them.
      */
     static List<NodePlan> nodes(Path directory, int count, int mysqlPort, int uiPort, int apiPort) {
         return IntStream.range(0, count)
@@ -81,8 +79,7 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
                         new NodeLayout(directory.resolve("node" + (i + 1))),
                         mysqlPort + i,
                         uiPort + i,
-                        apiPort + 2 * i,
-                        apiPort + 2 * i + 1))
+                        apiPort + i))
                 .toList();
     }
 
@@ -93,10 +90,10 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
         settings.put(Setting.DATA_DIR, node.layout().directory().toString());
         settings.put(Setting.LOG_FILE, node.layout().operatorLog().toString());
         settings.put(Setting.BIND_ADDRESS, HOST);
-        settings.put(Setting.EXT_DB_PORT, String.valueOf(node.mysqlPort()));
-        settings.put(Setting.UI_PORT, String.valueOf(node.uiPort()));
-        settings.put(Setting.API_PORT, String.valueOf(node.apiPort()));
-        settings.put(Setting.RAFT_PORT, String.valueOf(node.raftPort()));
+        settings.put(Setting.CLIENT_PORT, String.valueOf(node.mysqlPort()));
+        settings.put(Setting.ADMIN_PORT, String.valueOf(node.uiPort()));
+        settings.put(Setting.CLUSTER_PORT, String.valueOf(node.apiPort()));
+
         settings.put(Setting.CLUSTER_SIZE, String.valueOf(nodes.size()));
         settings.put(
                 Setting.PEERS, nodes.stream().map(n -> HOST + ":" + n.apiPort()).collect(Collectors.joining(",")));

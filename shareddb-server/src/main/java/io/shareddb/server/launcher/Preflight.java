@@ -57,10 +57,9 @@ final class Preflight {
         Map<Integer, String> used = new HashMap<>();
         for (NodePlan node : nodes) {
             Stream.of(
-                            Map.entry("--mysql-port", node.mysqlPort()),
-                            Map.entry("--ui-port", node.uiPort()),
-                            Map.entry("--api-port", node.apiPort()),
-                            Map.entry("--api-port (log)", node.raftPort()))
+                            Map.entry("--client-port", node.mysqlPort()),
+                            Map.entry("--admin-port", node.uiPort()),
+                            Map.entry("--cluster-port", node.apiPort()))
                     .forEach(port -> checkPort(port.getKey(), node.name(), port.getValue(), used, problems));
         }
         if (!problems.isEmpty()) {

@@ -48,11 +48,11 @@ final class PrepareCommand implements Callable<Integer> {
         Path directory = Files.createTempDirectory("shareddb-prepare");
         try {
             LoggingSetup.apply(new LoggingConfig(Optional.of(directory.resolve("operator.log")), "INFO", false));
-            List<Integer> ports = freePorts(4);
+            List<Integer> ports = freePorts(3);
             SharedDbNodeBuilder builder = SharedDbNode.builder()
                     .dataDirectory(directory)
                     .password("prepare")
-                    .ports(ports.get(0), ports.get(1), ports.get(2), ports.get(3));
+                    .ports(ports.get(0), ports.get(1), ports.get(2));
             engineBinary.ifPresent(path ->
                     builder.set(Setting.ENGINE_BINARY, path.toAbsolutePath().toString()));
             if (engineBinary.isEmpty()) {

@@ -1,16 +1,21 @@
 package io.shareddb.server.launcher;
 
+import io.netty.util.NetUtil;
 import io.shareddb.cluster.repair.LogReplacedException;
+import io.shareddb.server.InitialDataException;
 import io.shareddb.server.SharedDbNode;
 import io.shareddb.server.config.NodeConfig;
+import io.shareddb.server.config.Ports;
 import io.shareddb.server.launcher.terminal.CommandException;
 import io.shareddb.server.launcher.terminal.ExitCodes;
 import io.shareddb.server.layout.DirectoryInUseException;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -33,10 +38,12 @@ import picocli.CommandLine.Spec;
             "2:wrong settings; all of them are named",
             "3:cannot start: a port is in use, DATA_DIR cannot be written or is in use",
             "5:the node failed: its log's disk, its engine, its cluster refused it",
-            "130, 143:stopped by Ctrl-C or SIGTERM, in order"
+            "0:stopped gracefully by SIGTERM or Ctrl-C"
         })
 final class ServerCommand implements Callable<Integer> {
     static final String STOP_WITH_STANDARD_INPUT = "--stop-with-standard-input";
+
+    private static final Duration POLL_READY = Duration.ofMillis(100);
 
     @Option(
             names = STOP_WITH_STANDARD_INPUT,
@@ -52,16 +59,17 @@ final class ServerCommand implements Callable<Integer> {
         LoggingSetup.apply(config.logging());
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
         CompletableFuture<Void> ending = new CompletableFuture<>();
-        CountDownLatch closed = new CountDownLatch(1);
+        CompletableFuture<Integer> exitCode = new CompletableFuture<>();
         Thread hook = new Thread(
                 () -> {
+                    boolean signalled = !exitCode.isDone();
                     ending.complete(null);
-                    try {
-                        closed.await(); // the process ends when this does
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
+                    int code = exitCode.join();
                     LoggingSetup.close();
+                    if (signalled) {
+                        // The JVM would exit with 143, which Docker, Kubernetes and systemd take for a failure.
+                        Runtime.getRuntime().halt(code);
+                    }
                 },
                 "stop");
         Runtime.getRuntime().addShutdownHook(hook);
@@ -72,7 +80,12 @@ final class ServerCommand implements Callable<Integer> {
             while (true) {
                 Optional<Throwable> failure = run(config, ending);
                 if (failure.isEmpty()) {
+                    exitCode.complete(ExitCodes.OK);
                     return ExitCodes.OK;
+                }
+                if (failure.get() instanceof InitialDataException) {
+                    throw new CommandException(
+                            ExitCodes.NODE_FAILED, String.valueOf(failure.get().getMessage()));
                 }
                 if (!(failure.get() instanceof LogReplacedException)) {
                     log.error("{} failed", config.nodeName(), failure.get());
@@ -85,7 +98,7 @@ final class ServerCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw new CommandException(ExitCodes.CANNOT_START, String.valueOf(e.getMessage()));
         } finally {
-            closed.countDown();
+            exitCode.complete(ExitCodes.NODE_FAILED);
         }
     }
 
@@ -96,8 +109,28 @@ final class ServerCommand implements Callable<Integer> {
             CompletableFuture<Optional<Throwable>> end = new CompletableFuture<>();
             var unused = ending.thenAccept(stop -> end.complete(Optional.empty()));
             var unusedToo = node.failure().thenAccept(cause -> end.complete(Optional.of(cause)));
+            while (!end.isDone() && !node.isReady()) {
+                LockSupport.parkNanos(POLL_READY.toNanos());
+            }
+            if (!end.isDone()) {
+                LoggerFactory.getLogger(ServerCommand.class).info(readyMessage(config));
+            }
             return end.join();
         }
+    }
+
+    private static String readyMessage(NodeConfig config) {
+        Ports ports = config.ports();
+        boolean https = config.access().tls().adminRequired() && !ports.isLoopback();
+        return String.format(
+                Locale.ROOT,
+                "%s is ready. Connect with: mysql -h %s -P %d -u %s -p. Web UI: %s://%s/",
+                config.nodeName(),
+                ports.advertiseHost(),
+                ports.advertisedMysql(),
+                config.access().user(),
+                https ? "https" : "http",
+                NetUtil.toSocketAddressString(ports.advertiseHost(), ports.ui()));
     }
 
     private NodeConfig config() {

@@ -61,7 +61,7 @@ final class UpCommand implements Callable<Integer> {
     private Path directory;
 
     @Option(
-            names = "--mysql-port",
+            names = "--client-port",
             paramLabel = "PORT",
             defaultValue = "3307",
             showDefaultValue = Visibility.ALWAYS,
@@ -69,7 +69,7 @@ final class UpCommand implements Callable<Integer> {
     private int mysqlPort;
 
     @Option(
-            names = "--ui-port",
+            names = "--admin-port",
             paramLabel = "PORT",
             defaultValue = "8008",
             showDefaultValue = Visibility.ALWAYS,
@@ -77,7 +77,7 @@ final class UpCommand implements Callable<Integer> {
     private int uiPort;
 
     @Option(
-            names = "--api-port",
+            names = "--cluster-port",
             paramLabel = "PORT",
             defaultValue = "7071",
             showDefaultValue = Visibility.ALWAYS,

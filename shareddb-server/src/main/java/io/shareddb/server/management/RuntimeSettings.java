@@ -15,7 +15,6 @@ import io.shareddb.server.access.Whitelist;
 import io.shareddb.server.config.ConfigException;
 import io.shareddb.server.config.NodeConfig;
 import io.shareddb.server.config.Setting;
-import io.shareddb.server.config.TlsConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -79,7 +78,7 @@ public final class RuntimeSettings implements SettingsService {
     private static Setting setting(String name) {
         Setting setting = Setting.ofVariable(name)
                 .orElseThrow(() -> new ProblemException(new Problem(
-                        404, "no-such-setting", "There is no setting " + name, "GET /v1/config lists all")));
+                        404, "no-such-setting", "There is no setting " + name, "GET /v1/settings lists all")));
         if (!setting.changeable()) {
             throw new ProblemException(new Problem(
                     409,
@@ -171,10 +170,9 @@ public final class RuntimeSettings implements SettingsService {
     @Override
     public List<String> ports() {
         NodeConfig config = now();
-        String mysql = String.valueOf(config.ports().mysql());
-        return config.access().tls().ui() == TlsConfig.Ui.OFF
-                ? List.of(mysql)
-                : List.of(mysql, String.valueOf(config.ports().ui()));
+        return List.of(
+                String.valueOf(config.ports().mysql()),
+                String.valueOf(config.ports().ui()));
     }
 
     @Override

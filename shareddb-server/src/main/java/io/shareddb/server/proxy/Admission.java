@@ -16,6 +16,7 @@ import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.wire.PayloadDecoder;
 import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
+import io.shareddb.replication.tls.RefusalLog;
 import io.shareddb.server.access.Accounts;
 import io.shareddb.server.access.ClientCapabilities;
 import io.shareddb.server.access.SessionLogin;
@@ -33,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets one client in: address, number of connections, password; then opens its first engine connection and hands over
@@ -42,6 +44,9 @@ import org.jspecify.annotations.Nullable;
 final class Admission implements Authenticator {
     /** Until an engine was there once. */
     private static final String UNKNOWN_VERSION = "11.4.5-MariaDB-log";
+
+    private static final RefusalLog REFUSALS =
+            new RefusalLog(LoggerFactory.getLogger(Admission.class), System::nanoTime);
 
     private final ProxyContext context;
     private Accounts.@Nullable Entry entry;
@@ -124,6 +129,11 @@ final class Admission implements Authenticator {
         }
         boolean api = context.api().isOwn(attempt.login().attributes()); // which has let its caller in already
         if (!api && !context.config().clients().allows(address)) {
+            REFUSALS.refused(
+                    "this node",
+                    attempt.host(),
+                    "the client at " + attempt.host(),
+                    "its address is not in ALLOWED_CLIENTS");
             return refuse(ProxyErrors.addressRefused(attempt.host()));
         }
         if (!api && context.config().tls().required() && !attempt.encrypted()) {

@@ -42,7 +42,7 @@ class LeaderOnlyAccountsTest {
                 .cause()
                 .isInstanceOf(SqlException.class)
                 .hasMessageContaining("1290 (08004)")
-                .hasMessageContaining("AUTH_MASTER_ONLY")
+                .hasMessageContaining("LOGIN_ON_LEADER_ONLY")
                 .hasMessageContaining("connect to db2.example.org:3307");
     }
 

@@ -32,12 +32,14 @@ class NodeConfigTest {
                 Map.of("DB_INIT_PASS", "secret", "CLUSTER_SECRET", "other", "PEERS", "db1:7071, db2,[::1]:9"),
                 Map.of());
 
-        assertThat(config.ports()).isEqualTo(new Ports("127.0.0.1", "127.0.0.1", 3307, 3307, 7071, 8008, 7072));
+        assertThat(config.ports()).isEqualTo(new Ports("127.0.0.1", "127.0.0.1", 3307, 3307, 7071, 7071, 8008));
         assertThat(config.cluster().size()).isEqualTo(3);
         assertThat(config.cluster().peers())
                 .containsExactly(new PeerAddress("db1", 7071), new PeerAddress("db2", 7071), new PeerAddress("::1", 9));
         assertThat(config.access().user()).isEqualTo("root");
-        assertThat(config.access().whitelist()).containsExactly("127.0.0.1");
+        assertThat(config.access().whitelist())
+                .contains("127.0.0.1", "172.16.0.0/12")
+                .doesNotContain("0.0.0.0/0");
         assertThat(config.access().leaderWait()).isEqualTo(Duration.ofSeconds(10));
         assertThat(config.dataDirectory()).isEqualTo(Path.of("data").toAbsolutePath());
     }
@@ -45,43 +47,43 @@ class NodeConfigTest {
     @Test
     void everyProblemIsReportedAtOnce() {
         Map<String, String> environment = Map.of(
-                "EXT_DB_PORT", "70000",
-                "API_PORT", "x",
-                "UI_PORT", "7072",
+                "CLIENT_PORT", "70000",
+                "CLUSTER_PORT", "x",
+                "ADMIN_PORT", "0",
                 "CLUSTER_SIZE", "0",
-                "WHITELIST", "10.0.0.0/8,300.1.1.1",
+                "ALLOWED_CLIENTS", "10.0.0.0/8,300.1.1.1",
                 "LEADER_WAIT", "10",
-                "AUTH_MASTER_ONLY", "yes",
+                "LOGIN_ON_LEADER_ONLY", "yes",
                 "DISCOVERY", "dns:");
 
         assertThat(problems(environment))
                 .contains(
-                        "EXT_DB_PORT: 70000 (expected: 1 to 65535)",
-                        "API_PORT: x (expected: 1 to 65535)",
-                        "RAFT_PORT: 7072 (expected: a port of its own, not that of UI_PORT)",
+                        "CLIENT_PORT: 70000 (expected: 1 to 65535)",
+                        "CLUSTER_PORT: x (expected: 1 to 65535)",
+                        "ADMIN_PORT: 0 (expected: 1 to 65535)",
                         "CLUSTER_SIZE: 0 (expected: 1 to 9)",
                         "LEADER_WAIT: 10 (expected: 0ms to 600s, written as 500ms, 10s or 2m)",
-                        "AUTH_MASTER_ONLY: yes (expected: true or false)",
+                        "LOGIN_ON_LEADER_ONLY: yes (expected: true or false)",
                         "DISCOVERY: dns: (expected: dns:NAME, dns:NAME:PORT, flux:APPLICATION, flux:APPLICATION:PORT or wait)",
                         "DB_INIT_PASS: not set (expected: 1 to 128 characters, the same on every node)")
-                .anySatisfy(problem -> assertThat(problem).startsWith("WHITELIST: 300.1.1.1 (expected: an address"));
+                .anySatisfy(
+                        problem -> assertThat(problem).startsWith("ALLOWED_CLIENTS: 300.1.1.1 (expected: an address"));
     }
 
     @Test
     void engineThatSomebodyElseRunsGetsNoMemoryFromUs() {
-        Map<String, String> environment = Map.of(
-                "DB_INIT_PASS", "secret", "CLUSTER_SECRET", "x", "PEERS", "db1,db2", "ENGINE_MEMORY_MEGABYTES", "4096");
+        Map<String, String> environment =
+                Map.of("DB_INIT_PASS", "secret", "CLUSTER_SECRET", "x", "PEERS", "db1,db2", "ENGINE_MEMORY", "4GiB");
         assertThat(NodeConfig.read(environment, Map.of()).engine().memoryMegabytes())
                 .isEqualTo(4096);
         assertThat(problems(Map.of(
                         "DB_INIT_PASS", "secret",
                         "CLUSTER_SECRET", "x",
                         "PEERS", "db1,db2",
-                        "DB_COMPONENT_NAME", "engine1",
-                        "ENGINE_MEMORY_MEGABYTES", "4096")))
+                        "ENGINE_HOST", "engine1",
+                        "ENGINE_MEMORY", "4GiB")))
                 .containsExactly(
-                        "ENGINE_MEMORY_MEGABYTES: 4096 (expected: empty: DB_COMPONENT_NAME says that somebody else"
-                                + " runs the engine)");
+                        "ENGINE_MEMORY: 4GiB (expected: no value, because ENGINE_HOST names an external engine)");
     }
 
     @Test
@@ -108,7 +110,7 @@ class NodeConfigTest {
         assertThat(flux)
                 .isEqualTo(new DiscoveryConfig.Flux(
                         new FluxApplication("shop", URI.create("http://127.0.0.1:16127/")), 33950));
-        assertThat(config.ports().advertiseHost()).isEqualTo("203.0.113.7");
+        assertThat(config.ports()).isEqualTo(new Ports("0.0.0.0", "203.0.113.7", 3307, 3307, 7071, 33950, 8008));
         Map<String, String> named =
                 Map.of("DB_INIT_PASS", "secret", "CLUSTER_SECRET", "x", "DISCOVERY", "flux:shop:7100");
         assertThat(NodeConfig.read(named, Map.of())
@@ -133,19 +135,55 @@ class NodeConfigTest {
     }
 
     @Test
-    void clusterOfThreeNeedsTwoOthers() {
-        assertThat(problems(Map.of("DB_INIT_PASS", "secret", "CLUSTER_SECRET", "other", "PEERS", "db1")))
-                .containsExactly("PEERS: db1 (expected: the 2 other nodes, because CLUSTER_SIZE is 3)");
+    void passwordAloneGivesAClusterOfOne() {
+        assertThat(NodeConfig.read(Map.of("DB_INIT_PASS", "secret"), Map.of())
+                        .cluster()
+                        .size())
+                .isEqualTo(1);
+        assertThat(problems(Map.of("DB_INIT_PASS", "secret", "CLUSTER_SECRET", "other", "CLUSTER_SIZE", "3")))
+                .containsExactly("PEERS: not set (expected: the other nodes, or DISCOVERY, because CLUSTER_SIZE is 3)");
+    }
+
+    @Test
+    void serviceVariablesOfKubernetesAreIgnored() {
+        Map<String, String> environment = Map.of(
+                "DB_INIT_PASS",
+                "secret",
+                "SHAREDDB_PORT",
+                "tcp://10.96.0.5:3307",
+                "SHAREDDB_SERVICE_HOST",
+                "10.96.0.5",
+                "SHAREDDB_SERVICE_PORT_MYSQL",
+                "3307",
+                "SHAREDDB_PORT_3307_TCP_ADDR",
+                "10.96.0.5",
+                "SHAREDDB_ADMIN_PORT",
+                "tcp://10.96.0.6:8008",
+                "DB_PORT",
+                "tcp://10.96.0.7:3306");
+
+        assertThat(NodeConfig.read(environment, Map.of()).ports())
+                .isEqualTo(new Ports("127.0.0.1", "127.0.0.1", 3307, 3307, 7071, 7071, 8008));
+    }
+
+    @Test
+    void storageDefaultsFitASmallDisk() {
+        SettingReader reader = new SettingReader(new SettingSources(Map.of(), Map.of()));
+
+        assertThat(StorageConfig.read(reader, 2_000_000_000L))
+                .isEqualTo(new StorageLimits(400_000_000, Duration.ofDays(7), 300_000_000, 160_000_000));
+        assertThat(StorageConfig.read(reader, 500_000_000_000L))
+                .isEqualTo(new StorageLimits(4_000_000_000L, Duration.ofDays(7), 2_000_000_000, 512_000_000));
     }
 
     @ParameterizedTest
     @CsvSource({
-        "SHAREDDB_FOO, a setting of docs/configuration.md",
+        "SHAREDDB_FOO, a setting of docs/reference/settings.md",
         "SHAREDDB_CLUSTER_SZIE, did you mean CLUSTER_SIZE?",
         "CLUSTER_SZIE, did you mean CLUSTER_SIZE?",
         "CLUSTERSIZE, did you mean CLUSTER_SIZE?",
-        "WHITELST, did you mean WHITELIST?",
-        "AuthMasterOnly, did you mean AUTH_MASTER_ONLY?"
+        "WHITELST, did you mean ALLOWED_CLIENTS?",
+        "AuthMasterOnly, did you mean LOGIN_ON_LEADER_ONLY?"
     })
     void unknownVariablesFail(String variable, String hint) {
         Map<String, String> environment = new HashMap<>(ALONE);
@@ -186,8 +224,8 @@ class NodeConfigTest {
         Map<Setting, String> flags = Map.of(Setting.CLUSTER_NAME, "flag");
 
         assertThat(problems(environment))
-                .containsExactly(
-                        "expected in " + file + ": unknown setting (expected: a setting of docs/configuration.md)");
+                .containsExactly("expected in " + file
+                        + ": unknown setting (expected: a setting of docs/reference/settings.md)");
         Files.writeString(file, "cluster-name = file\nDB_USER = file\nINIT_DB_NAME = file\n");
         NodeConfig config = NodeConfig.read(environment, flags);
         assertThat(config.cluster().name()).isEqualTo("flag");
@@ -283,32 +321,32 @@ class NodeConfigTest {
     @Test
     void sizesAndAgesHaveUnits() {
         Map<String, String> environment = new HashMap<>(ALONE);
-        environment.put("LOG_RETENTION_SIZE", "2TB");
-        environment.put("LOG_RETENTION_AGE", "36h");
+        environment.put("HISTORY_RETENTION_SIZE", "2TB");
+        environment.put("HISTORY_RETENTION_AGE", "36h");
         environment.put("DISK_WARN", "10GB");
         environment.put("DISK_REFUSE", "700MB");
         assertThat(NodeConfig.read(environment, Map.of()).storage())
                 .isEqualTo(new StorageLimits(2_000_000_000_000L, Duration.ofHours(36), 10_000_000_000L, 700_000_000));
 
-        environment.put("LOG_RETENTION_SIZE", "4G");
+        environment.put("HISTORY_RETENTION_SIZE", "4G");
         environment.put("DISK_WARN", "500MB");
         assertThat(problems(environment))
                 .containsExactlyInAnyOrder(
-                        "LOG_RETENTION_SIZE: 4G (expected: at least 16MB, written as 500MB, 10GB or 2TB)",
+                        "HISTORY_RETENTION_SIZE: 4G (expected: at least 16MB, written as 500MB, 10GB or 2GiB)",
                         "DISK_WARN: 500MB (expected: at least DISK_REFUSE, which is 700MB)");
     }
 
     @Test
     void nodesSpeakInClearOnLoopbackOnly() {
         Map<String, String> plain = new HashMap<>(ALONE);
-        plain.put("CLUSTER_TLS", "false");
+        plain.put("CLUSTER_TLS", "off");
         assertThat(NodeConfig.read(ALONE, Map.of()).trust().tls()).isTrue();
         assertThat(NodeConfig.read(plain, Map.of()).trust().tls()).isFalse();
 
         plain.put("BIND_ADDRESS", "0.0.0.0");
         assertThat(problems(plain))
                 .containsExactly(
-                        "CLUSTER_TLS: false (expected: true: others than this machine reach BIND_ADDRESS 0.0.0.0)");
+                        "CLUSTER_TLS: off (expected: require, because other machines reach BIND_ADDRESS 0.0.0.0)");
     }
 
     @Test

@@ -107,10 +107,10 @@ class CommandLineTest {
 
     @Test
     void serverNamesEveryWrongSetting() {
-        Outcome outcome = run("server", "--ui-port", "x", "--cluster-size", "10");
+        Outcome outcome = run("server", "--admin-port", "x", "--cluster-size", "10");
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.USAGE);
-        assertThat(outcome.err()).contains("UI_PORT: x (expected: ").contains("CLUSTER_SIZE: 10 (expected: 1 to 9)");
+        assertThat(outcome.err()).contains("ADMIN_PORT: x (expected: ").contains("CLUSTER_SIZE: 10 (expected: 1 to 9)");
     }
 
     @Test

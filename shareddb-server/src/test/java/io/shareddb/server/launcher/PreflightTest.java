@@ -23,7 +23,7 @@ class PreflightTest {
 
             assertThatThrownBy(() -> Preflight.checkPorts(ClusterPlan.nodes(directory, 1, 1, 2, port)))
                     .isInstanceOf(CommandException.class)
-                    .hasMessageContaining("--api-port: " + port + " for node1 is in use by another program");
+                    .hasMessageContaining("--cluster-port: " + port + " for node1 is in use by another program");
         }
     }
 
@@ -31,7 +31,7 @@ class PreflightTest {
     void portsThatOverlapAreNamed() {
         assertThatThrownBy(() -> Preflight.checkPorts(ClusterPlan.nodes(directory, 3, 21_600, 21_602, 21_610)))
                 .hasMessageContaining(
-                        "--mysql-port: 21602 for node3 is taken by --ui-port: 21602 for node1 (expected: ports that do not");
+                        "--client-port: 21602 for node3 is taken by --admin-port: 21602 for node1 (expected: ports that do not");
     }
 
     @Test

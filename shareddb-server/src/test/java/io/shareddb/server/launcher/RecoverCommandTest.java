@@ -106,7 +106,7 @@ class RecoverCommandTest {
     }
 
     private static Member member(NodeId id, String name, int port) {
-        return new Member(id, name, "127.0.0.1", 3307, port, 8008, 7072);
+        return new Member(id, name, "127.0.0.1", 3307, port, 8008);
     }
 
     /** The second node, which runs and knows the others by {@code secret}. @return its port */

@@ -58,8 +58,8 @@ class RuntimeSettingsTest {
     @ParameterizedTest
     @CsvSource({
         "MAX_CONNECTIONS, none, 400, bad-request",
-        "WHITELIST, example.org, 400, bad-request",
-        "EXT_DB_PORT, 3308, 409, needs-restart",
+        "ALLOWED_CLIENTS, example.org, 400, bad-request",
+        "CLIENT_PORT, 3308, 409, needs-restart",
         "DB_INIT_PASS, other, 409, needs-restart",
         "NO_SETTING, 1, 404, no-such-setting",
     })
@@ -75,8 +75,8 @@ class RuntimeSettingsTest {
     void secretsAreNotShownAndAddressesAreCheckedByTheRulesOfNow() {
         RuntimeSettings settings = start();
         assertThat(settings.groups().toString()).doesNotContain("secret,").contains("MAX_CONNECTIONS");
-        assertThat(settings.rule("10.1.2.3")).isEmpty();
-        settings.take(settings.changedBy(Map.of("WHITELIST", Optional.of("127.0.0.1, 10.0.0.0/8")), 1));
+        assertThat(settings.rule("192.0.2.9")).isEmpty();
+        settings.take(settings.changedBy(Map.of("ALLOWED_CLIENTS", Optional.of("127.0.0.1, 10.0.0.0/8")), 1));
         assertThat(settings.rule("10.1.2.3")).contains("10.0.0.0/8");
         assertThatThrownBy(() -> settings.rule("example.org")).isInstanceOf(ProblemException.class);
     }

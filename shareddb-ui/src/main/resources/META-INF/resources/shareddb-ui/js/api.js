@@ -44,7 +44,7 @@ export async function send({ method, path, body, file }, signal) {
     },
     body: file ?? (body && JSON.stringify(body)),
   }).catch(unreachable);
-  if (response.status === 401 && !path.startsWith('/v1/session')) askForLogin();
+  if (response.status === 401 && !path.startsWith('/v1/login')) askForLogin();
   const text = await response.text().catch(unreachable);
   let answer = null;
   try {
@@ -131,7 +131,7 @@ function openStream() {
 
 /** The stream cannot say why: a login that expired is the usual reason. */
 async function whenRefused() {
-  const { status } = await fetch('/v1/session').catch(() => ({ status: 0 }));
+  const { status } = await fetch('/v1/login').catch(() => ({ status: 0 }));
   if (status === 401) askForLogin(); // otherwise watch() tries again
 }
 

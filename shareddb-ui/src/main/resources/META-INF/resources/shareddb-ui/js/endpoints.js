@@ -27,9 +27,9 @@ export const dryRun = (request) => ({
 });
 
 // Session of this browser
-export const whoAmI = () => get('/v1/session');
-export const login = (user, password) => endpoint('POST', '/v1/session', { body: { user, password } });
-export const logout = () => endpoint('DELETE', '/v1/session');
+export const whoAmI = () => get('/v1/login');
+export const login = (user, password) => endpoint('POST', '/v1/login', { body: { user, password } });
+export const logout = () => endpoint('DELETE', '/v1/login');
 
 // Cluster and nodes
 export const cluster = () => get('/v1/cluster', 'status');
@@ -53,7 +53,7 @@ export const transactions = (filter) => {
 };
 export const transaction = (seq) => get(`/v1/transactions/${encodeURIComponent(seq)}`, `log ${shellQuote(seq)}`);
 export const revertTransaction = (seq, onConflict) =>
-  endpoint('POST', `${transaction(seq).path}/revert`, {
+  endpoint('POST', `${transaction(seq).path}/undo`, {
     body: { onConflict },
     cli: `undo ${shellQuote(seq)} --on-conflict ${onConflict}`,
   });
@@ -86,7 +86,7 @@ const restore = (path, at, only, body) =>
 export const restorePreview = (id) => get(`/v1/previews/${encodeURIComponent(id)}`);
 export const restoreBackup = (id, only) => restore(`${backupPath(id)}/restore`, id, only);
 /** `to`: a sequence number or a time. */
-export const rollback = (to, only) => restore('/v1/rollback', to, only, { [/^\d+$/.test(to) ? 'toSeq' : 'toTime']: to });
+export const rollback = (to, only) => restore('/v1/restore', to, only, { [/^\d+$/.test(to) ? 'toSeq' : 'toTime']: to });
 
 // Data and queries
 const quoted = (name) => `\`${name.replaceAll('`', '``')}\``;
@@ -184,9 +184,9 @@ export const slowStatements = (range) =>
 // Audit log, secrets, tokens
 export const audit = () => get('/v1/audit', 'audit');
 export const verifyAudit = () => endpoint('POST', '/v1/audit/verify', { cli: 'audit verify' });
-export const config = () => get('/v1/config', 'config');
+export const config = () => get('/v1/settings', 'config');
 export const saveConfig = (values) =>
-  endpoint('PATCH', '/v1/config', {
+  endpoint('PATCH', '/v1/settings', {
     body: values,
     cli: `config set ${Object.entries(values)
       .map(([name, value]) => `${name}=${shellQuote(value)}`)

@@ -56,7 +56,7 @@ paths:
         "503": {$ref: "#/components/responses/Probe"}
 components:
   securitySchemes:
-    session: {type: apiKey, in: cookie, name: shareddb-session, description: "From POST /v1/session; changes need the header X-CSRF-Token as well."}
+    session: {type: apiKey, in: cookie, name: shareddb-session, description: "From POST /v1/login; changes need the header X-CSRF-Token as well."}
     password: {type: http, scheme: basic, description: A database account.}
     token: {type: http, scheme: bearer, description: An API token.}
   responses:

@@ -56,7 +56,7 @@ paths:
                 keep: {type: integer}
                 verify: {type: boolean}
       responses:
-        "200": {description: The answer of PATCH /v1/config, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The answer of PATCH /v1/settings, content: {application/json: {schema: {type: object}}}}
   /v1/backups/upload:
     post:
       summary: Store a dump and check it in a scratch engine; the result is the backup

@@ -37,7 +37,7 @@ paths:
         - {name: limit, in: query, description: Rows to show at most., schema: {type: integer, minimum: 0, maximum: 10000, default: 200}}
       responses:
         "200": {description: The transaction, content: {application/json: {schema: {$ref: "#/components/schemas/Transaction"}}}}
-  /v1/transactions/{seq}/revert:
+  /v1/transactions/{seq}/undo:
     post:
       summary: Takes one transaction back by a new one with the opposite changes
       operationId: revertTransaction

@@ -1,5 +1,5 @@
 paths:
-  /v1/session:
+  /v1/login:
     get:
       summary: Who the caller is
       operationId: getIdentity

@@ -50,7 +50,7 @@ paths:
   /rollback:
     post:
       deprecated: true
-      summary: "Use POST /v1/rollback"
+      summary: "Use POST /v1/restore"
       operationId: originalRollBack
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       requestBody: {content: {application/json: {schema: {type: object, properties: {seqNo: {type: integer}}}}}}

@@ -47,14 +47,14 @@ paths:
   /isloggedin:
     get:
       deprecated: true
-      summary: Whether the caller has logged in; use GET /v1/session
+      summary: Whether the caller has logged in; use GET /v1/login
       operationId: originalIsLoggedIn
       responses:
         "200": {description: "OK", content: {text/plain: {schema: {type: string}}}}
   /logout:
     get:
       deprecated: true
-      summary: Log out; use DELETE /v1/session
+      summary: Log out; use DELETE /v1/login
       operationId: originalLogout
       security: []
       responses:

@@ -1,5 +1,5 @@
 paths:
-  /v1/rollback:
+  /v1/restore:
     post:
       summary: Give the database the state of an earlier transaction, as a new step of the history
       description: >-

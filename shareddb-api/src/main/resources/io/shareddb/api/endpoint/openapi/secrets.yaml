@@ -15,7 +15,7 @@ paths:
   /v1/secrets/{name}:
     get:
       summary: Read a secret
-      description: For administrators, tokens with the scope secrets, and, with SECRETS_BY_ADDRESS, clients in WHITELIST.
+      description: For administrators, tokens with the scope secrets, and, with SECRETS_BY_ADDRESS, clients in ALLOWED_CLIENTS.
       operationId: readSecret
       parameters:
         - {$ref: "#/components/parameters/SecretName"}

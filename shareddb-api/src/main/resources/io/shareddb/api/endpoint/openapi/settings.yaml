@@ -1,5 +1,5 @@
 paths:
-  /v1/config:
+  /v1/settings:
     get:
       summary: The settings of this node, and where other nodes have other values
       operationId: getConfig

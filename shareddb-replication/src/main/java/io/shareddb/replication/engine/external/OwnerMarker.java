@@ -32,7 +32,7 @@ final class OwnerMarker {
         if (!own.owns(found)) {
             throw new EngineException("the engine at " + place + " belongs to " + found
                     + " and is not touched (this is "
-                    + own + "). Point DB_COMPONENT_NAME and DB_ENGINE_PORT to this node's own engine; or, if that node"
+                    + own + "). Point ENGINE_HOST and ENGINE_PORT to this node's own engine; or, if that node"
                     + " is gone for good, drop all databases of the engine and then DROP TABLE " + TABLE);
         }
     }

@@ -103,7 +103,11 @@ public record EngineBinaries(Product product, Path server, EngineVersion version
     /** Returns the default cache: {@code shareddb} in the user's cache directory. */
     public static Path userCache() {
         String xdg = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
-        Path caches = xdg.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(xdg);
+        // Java reports the home of a user without an entry in /etc/passwd as "?".
+        String home = System.getProperty("user.home").equals("?")
+                ? System.getenv().getOrDefault("HOME", ".")
+                : System.getProperty("user.home");
+        Path caches = xdg.isEmpty() ? Path.of(home, ".cache") : Path.of(xdg);
         return caches.resolve("shareddb").toAbsolutePath();
     }
 

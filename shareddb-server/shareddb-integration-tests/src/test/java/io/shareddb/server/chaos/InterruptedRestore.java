@@ -43,7 +43,7 @@ record InterruptedRestore(TestCluster cluster, int leader, String operation, Lis
             statement.execute("DELETE FROM parents WHERE id = 2; ALTER TABLE children ADD n INT; DROP VIEW seen");
             List<String> later = DatabaseState.of(connection, DATABASE);
             String answer = cluster.node(leader)
-                    .send("POST", "/v1/rollback", "{\"toSeq\":\"" + seq + "\",\"only\":[\"restored\"]}")
+                    .send("POST", "/v1/restore", "{\"toSeq\":\"" + seq + "\",\"only\":[\"restored\"]}")
                     .body();
             String operation =
                     ClusterJson.mapper().readTree(answer).at("/operation/id").asText();

@@ -67,7 +67,7 @@ final class Machines implements AutoCloseable {
                 .collect(Collectors.joining(","));
         node.set(Setting.ADVERTISE_HOST, Network.name(node.index()))
                 .set(Setting.PEERS, peers)
-                .set(Setting.WHITELIST, "127.0.0.0/8")
+                .set(Setting.ALLOWED_CLIENTS, "127.0.0.0/8")
                 // The report's figures should come from the JVM flags of production.
                 .setEnvironment(
                         "_JAVA_OPTIONS",
@@ -86,7 +86,7 @@ final class Machines implements AutoCloseable {
                     disks.put(node.index(), disk);
                     node.set(Setting.DISK_WARN, "1GB")
                             .set(Setting.DISK_REFUSE, "300MB")
-                            .set(Setting.LOG_RETENTION_SIZE, "1GB");
+                            .set(Setting.HISTORY_RETENTION_SIZE, "1GB");
                 });
     }
 

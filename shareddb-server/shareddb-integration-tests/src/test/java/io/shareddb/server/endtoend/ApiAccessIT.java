@@ -123,8 +123,8 @@ class ApiAccessIT {
         assertThat(open)
                 .containsExactlyInAnyOrder(
                         "GET /v1/openapi.json",
-                        "POST /v1/session",
-                        "DELETE /v1/session",
+                        "POST /v1/login",
+                        "DELETE /v1/login",
                         "GET /logout",
                         "GET /metrics",
                         "GET /livez",
@@ -138,9 +138,9 @@ class ApiAccessIT {
                 "CREATE USER app@'%' IDENTIFIED BY 'x'",
                 "CREATE USER far@'10.1.1.1' IDENTIFIED BY 'x'",
                 "CREATE USER locked@'%' IDENTIFIED BY 'x' ACCOUNT LOCK");
-        assertThat(json(follower, "GET", "/v1/session", "", ROOT).path("scope").asText())
+        assertThat(json(follower, "GET", "/v1/login", "", ROOT).path("scope").asText())
                 .isEqualTo("admin");
-        assertThat(json(follower, "GET", "/v1/session", "", basic("app", "x"))
+        assertThat(json(follower, "GET", "/v1/login", "", basic("app", "x"))
                         .path("scope")
                         .asText())
                 .isEqualTo("write");
@@ -150,8 +150,7 @@ class ApiAccessIT {
         assertThat(send(follower, "GET", "/v1/audit", "", basic("app", "x")).statusCode())
                 .isEqualTo(403);
         for (String user : List.of("far", "locked", "nobody")) {
-            assertThat(send(follower, "GET", "/v1/session", "", basic(user, "x"))
-                            .statusCode())
+            assertThat(send(follower, "GET", "/v1/login", "", basic(user, "x")).statusCode())
                     .as(user)
                     .isEqualTo(401);
         }
@@ -307,7 +306,7 @@ class ApiAccessIT {
         send(leader, "GET", "/secret/watched?dryRun=true", "", ROOT);
         send(leader, "POST", "/v1/query", "{\"sql\":\"CREATE USER x IDENTIFID BY 'hunter2'\",\"write\":true}", ROOT);
         json(leader, "POST", "/v1/query", "{\"sql\":\"DO 1" + " ".repeat(20_000) + "\",\"write\":true}", ROOT);
-        json(leader, "PATCH", "/v1/config", "{\"LOG_LEVEL\":\"INFO\"}", ROOT);
+        json(leader, "PATCH", "/v1/settings", "{\"LOG_LEVEL\":\"INFO\"}", ROOT);
 
         assertThat(audit("LOG_LEVEL=INFO"))
                 .contains("GET /secret/watched", "Query: DO", "ERROR 1064")
@@ -391,7 +390,7 @@ class ApiAccessIT {
                         .at("/items/0/seq")
                         .asText();
         assertThat(json(leader, "GET", creation, "", operator).path("changes")).isEmpty();
-        assertThat(send(leader, "POST", creation + "/revert", "", operator).body())
+        assertThat(send(leader, "POST", creation + "/undo", "", operator).body())
                 .contains("not-revertible");
     }
 

@@ -56,7 +56,7 @@ record BackupClient(ApiClient api) {
     }
 
     JsonNode rollBack(String seq, String only) throws Exception {
-        return run("/v1/rollback", rollback(seq, only));
+        return run("/v1/restore", rollback(seq, only));
     }
 
     static String rollback(String seq, String only) {

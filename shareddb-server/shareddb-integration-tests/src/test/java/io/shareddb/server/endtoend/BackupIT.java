@@ -89,7 +89,7 @@ class BackupIT {
             execute("UPDATE t SET n = 7 WHERE id = 2", "DELETE FROM t WHERE id % 2", "INSERT INTO t VALUES (9999, 0)");
             List<String> broken = state("shop");
 
-            JsonNode table = backups.preview("/v1/rollback", BackupClient.rollback(seq, "shop.t"))
+            JsonNode table = backups.preview("/v1/restore", BackupClient.rollback(seq, "shop.t"))
                     .at("/tables/0");
             assertThat(table.toString())
                     .contains(
@@ -126,7 +126,7 @@ class BackupIT {
         execute("USE mysql", "DROP DATABASE varied");
         Collections.shuffle(states, tables.random());
         for (Map.Entry<String, List<String>> state : states) {
-            backups.run("/v1/rollback", "{'toSeq':'" + state.getKey() + "'}");
+            backups.run("/v1/restore", "{'toSeq':'" + state.getKey() + "'}");
             assertEverywhere("varied", state.getValue());
         }
         assertThatThrownBy(() -> execute("INSERT INTO varied.children VALUES (-1, -1)"))
@@ -185,7 +185,7 @@ class BackupIT {
     }
 
     private void assertRollsBack(String seq, List<String> expected, boolean byLog) throws Exception {
-        String preview = backups.preview("/v1/rollback", BackupClient.rollback(seq, "inverted"))
+        String preview = backups.preview("/v1/restore", BackupClient.rollback(seq, "inverted"))
                 .toString();
         assertThat(preview.contains("the log is enough")).as(preview).isEqualTo(byLog);
         backups.rollBack(seq, "inverted");
@@ -220,7 +220,7 @@ class BackupIT {
         JsonNode backup = backups.run("/v1/backups", "");
         execute("DELETE FROM t");
         assertThat(backups.preview(
-                                "/v1/rollback",
+                                "/v1/restore",
                                 BackupClient.rollback(backup.path("seq").asText(), "odd"))
                         .toString())
                 .contains("\"allowed\":false", "no column `n`");
@@ -246,7 +246,7 @@ class BackupIT {
         createNumbers("raced");
         String seq = seq();
         execute("TRUNCATE t", "LOCK TABLES t WRITE");
-        ApiClient.Answer started = backups.api().send("POST", "/v1/rollback", BackupClient.rollback(seq, "raced"));
+        ApiClient.Answer started = backups.api().send("POST", "/v1/restore", BackupClient.rollback(seq, "raced"));
         awaitStatement("LOCK TABLES");
         execute("CREATE TRIGGER late BEFORE INSERT ON t FOR EACH ROW SET @n = 1", "UNLOCK TABLES");
         assertThat(backups.failure(started)).contains("a definition changed", "Nothing was changed");
@@ -370,7 +370,7 @@ class BackupIT {
     private void killLeaderWhileRestoreWaitsFor(String object, String statement, String seq) throws Exception {
         TestNode leader = cluster.leader();
         execute("BEGIN", "SELECT * FROM " + object + " FOR UPDATE");
-        ApiClient.Answer started = backups.api().send("POST", "/v1/rollback", BackupClient.rollback(seq, "crash"));
+        ApiClient.Answer started = backups.api().send("POST", "/v1/restore", BackupClient.rollback(seq, "crash"));
         assertThat(started.status()).as(started.text()).isEqualTo(202);
         awaitStatement(statement);
         try (Connection other = cluster.follower().connect("crash");

@@ -141,7 +141,7 @@ class ChangesIT {
             execute("BEGIN", "SAVEPOINT a", insert + "(-5)", temporary, "ROLLBACK TO a", insert + "(4)", "COMMIT");
             assertThat(values(from)).containsExactly(1, 2, 3, 4);
             if (!mySql) { // MySQL logs no whole rollback, and refuses to mix the two kinds of tables
-                assertThat(api().send("POST", "/v1/transactions/" + from + "/revert", "{'onConflict': 'overwrite'}")
+                assertThat(api().send("POST", "/v1/transactions/" + from + "/undo", "{'onConflict': 'overwrite'}")
                                 .text())
                         .contains("it was rolled back");
                 execute(

@@ -181,7 +181,7 @@ class ClusterApiIT {
     @Test
     void settingCountsOnAllNodesAtOnce() throws Exception {
         int asked = cluster.follower().index();
-        Answer changed = ask(asked, "PATCH", "/v1/config", "{\"MAX_CONNECTIONS_PER_ADDRESS\": 1}");
+        Answer changed = ask(asked, "PATCH", "/v1/settings", "{\"MAX_CONNECTIONS_PER_ADDRESS\": 1}");
         assertThat(changed.status()).as(changed.body().toString()).isEqualTo(200);
         assertThat(changed.body().path("missing")).isEmpty();
         for (TestNode node : cluster.nodes()) {
@@ -190,10 +190,10 @@ class ClusterApiIT {
                 assertThatThrownBy(() -> node.connect("").close()).isInstanceOf(SQLException.class);
             }
         }
-        ask(asked, "PATCH", "/v1/config", "{\"MAX_CONNECTIONS_PER_ADDRESS\": null}");
-        assertThat(ask(asked, "PATCH", "/v1/config", "{\"EXT_DB_PORT\": 1}").status())
+        ask(asked, "PATCH", "/v1/settings", "{\"MAX_CONNECTIONS_PER_ADDRESS\": null}");
+        assertThat(ask(asked, "PATCH", "/v1/settings", "{\"CLIENT_PORT\": 1}").status())
                 .isEqualTo(409);
-        for (JsonNode group : get(asked, "/v1/config").path("groups")) {
+        for (JsonNode group : get(asked, "/v1/settings").path("groups")) {
             for (JsonNode setting : group.path("settings")) {
                 boolean own = setting.path("name").asText().equals("NODE_NAME");
                 assertThat(!own || setting.path("nodes").size() == 2)

@@ -267,7 +267,7 @@ class ClusterHistoryIT {
 
     private String undo(String seq, String onConflict, int status) throws Exception {
         transaction(seq);
-        Answer answer = api.send("POST", "/v1/transactions/" + seq + "/revert", "{'onConflict': '" + onConflict + "'}");
+        Answer answer = api.send("POST", "/v1/transactions/" + seq + "/undo", "{'onConflict': '" + onConflict + "'}");
         assertThat(answer.status()).as(answer.text()).isEqualTo(status);
         return answer.text();
     }

@@ -80,11 +80,11 @@ class ContainerEngineIT {
      */
     private static void place(TestNode node, GenericContainer<?> container) {
         if (node.index() < 2) {
-            node.set(Setting.DB_COMPONENT_NAME, network(container).getIpAddress());
+            node.set(Setting.ENGINE_HOST, network(container).getIpAddress());
             return;
         }
-        node.set(Setting.DB_COMPONENT_NAME, container.getHost())
-                .set(Setting.DB_ENGINE_PORT, String.valueOf(container.getMappedPort(PORT)))
+        node.set(Setting.ENGINE_HOST, container.getHost())
+                .set(Setting.ENGINE_PORT, String.valueOf(container.getMappedPort(PORT)))
                 .set(Setting.RELAY_HOST, network(container).getGateway());
     }
 

@@ -73,7 +73,7 @@ final class DatabaseClient implements AutoCloseable {
     }
 
     ApiClient.Answer undo(String seq, boolean dryRun) throws Exception {
-        return backups.api().send("POST", "/v1/transactions/" + seq + "/revert?dryRun=" + dryRun, "{}");
+        return backups.api().send("POST", "/v1/transactions/" + seq + "/undo?dryRun=" + dryRun, "{}");
     }
 
     /** Undoes the last commit, which must succeed. */

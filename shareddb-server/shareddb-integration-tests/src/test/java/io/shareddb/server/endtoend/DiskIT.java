@@ -97,7 +97,7 @@ class DiskIT {
                 statement.execute("TRUNCATE shop.t");
                 statement.execute("LOCK TABLES shop.t WRITE");
                 ApiClient.Answer restore =
-                        backups.api().send("POST", "/v1/rollback", BackupClient.rollback(seq, "shop"));
+                        backups.api().send("POST", "/v1/restore", BackupClient.rollback(seq, "shop"));
                 Poll.until("the restore waits", BackupClient.LIMIT, () -> !Engines.column(
                                 statement,
                                 "SELECT id FROM information_schema.processlist WHERE info LIKE 'LOCK TABLES%'")

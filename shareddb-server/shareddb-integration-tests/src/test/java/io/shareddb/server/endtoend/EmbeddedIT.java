@@ -95,7 +95,7 @@ class EmbeddedIT {
                 .password(PASSWORD)
                 .set(Setting.CLUSTER_SECRET, "known to nodes alone")
                 .peers("127.0.0.1:" + (first + 2), "127.0.0.1:" + (first + 6))
-                .ports(port, port + 1, port + 2, port + 3)
+                .ports(port, port + 1, port + 2)
                 .set(Setting.INIT_DB_NAME, "first");
         return builder.set(
                         Setting.ENGINE_BINARY,

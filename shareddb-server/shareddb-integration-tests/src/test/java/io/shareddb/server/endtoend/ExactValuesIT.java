@@ -178,7 +178,7 @@ class ExactValuesIT {
         db.execute("BEGIN", "INSERT INTO t VALUES (1, 'old')", "UPDATE t SET id = 2", "COMMIT");
         String seq = db.seq();
         db.execute("INSERT INTO t VALUES (1, 'new')");
-        db.backups().api().send("POST", "/v1/transactions/" + seq + "/revert", "{'onConflict':'keep'}");
+        db.backups().api().send("POST", "/v1/transactions/" + seq + "/undo", "{'onConflict':'keep'}");
         assertThat(db.column("SELECT v FROM t ORDER BY id")).containsExactly("new", "old");
     }
 

@@ -166,7 +166,7 @@ class ExternalEngineIT {
                 TestCluster cluster =
                         TestCluster.builder().nodes(1).mode(NodeMode.PROCESS).build()) {
             TestNode node = engine.assignTo(cluster.node(0))
-                    .set(Setting.DB_COMPONENT_NAME, "engine.test")
+                    .set(Setting.ENGINE_HOST, "engine.test")
                     .setEnvironment("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts + " -Dsun.net.inetaddr.ttl=1")
                     .start();
             engine.start();

@@ -143,7 +143,7 @@ final class ExternalServer implements AutoCloseable {
 
     /** Makes {@code node} use this server from its next start on. */
     TestNode assignTo(TestNode node) {
-        return node.set(Setting.DB_COMPONENT_NAME, address).set(Setting.DB_ENGINE_PORT, String.valueOf(port));
+        return node.set(Setting.ENGINE_HOST, address).set(Setting.ENGINE_PORT, String.valueOf(port));
     }
 
     int port() {

@@ -36,7 +36,7 @@ class FailedStartIT {
         return SharedDbNode.builder()
                 .dataDirectory(directory.resolve("node"))
                 .password("secret")
-                .ports(port, port + 1, port + 2, port + 3)
+                .ports(port, port + 1, port + 2)
                 .set(Setting.NODE_NAME, "again")
                 .start();
     }

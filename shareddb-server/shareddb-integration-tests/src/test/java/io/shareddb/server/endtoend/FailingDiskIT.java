@@ -128,7 +128,7 @@ class FailingDiskIT {
                 .mode(NodeMode.PROCESS)
                 .directory(home)
                 .set(Setting.LEADER_TIMEOUT, "1s")
-                .set(Setting.LOG_RETENTION_SIZE, "128MB")
+                .set(Setting.HISTORY_RETENTION_SIZE, "128MB")
                 .set(Setting.DISK_WARN, "300MB")
                 .set(Setting.DISK_REFUSE, REFUSED_BELOW + "MB")
                 .start();

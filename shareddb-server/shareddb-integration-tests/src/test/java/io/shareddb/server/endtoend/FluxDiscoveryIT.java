@@ -62,7 +62,7 @@ class FluxDiscoveryIT {
         try (TestCluster cluster = TestCluster.builder()
                 .set(Setting.PEERS, "")
                 .set(Setting.DB_APPNAME, "shop")
-                .set(Setting.WHITELIST, "127.0.0.0/8")
+                .set(Setting.ALLOWED_CLIENTS, "127.0.0.0/8")
                 .set(Setting.FLUX_API, "http://127.0.0.1:" + flux.getAddress().getPort())
                 .build()) {
             for (TestNode node : cluster.nodes()) {

@@ -40,7 +40,7 @@ class HistoryIT {
             assertThat(shown.path("changes").path(0).path("before").toString())
                     .isEqualTo("[1,\"lamp\",\"89.00\",{\"base64\":\"AP8=\"},\"178.00\"]");
 
-            Answer refused = api.send("POST", "/v1/transactions/" + mistake + "/revert", "{}");
+            Answer refused = api.send("POST", "/v1/transactions/" + mistake + "/undo", "{}");
             assertThat(refused.status()).isEqualTo(409); // a row is gone
             assertThat(refused.json().path("code").asText()).isEqualTo("changed-since");
             JsonNode preview = revert(api, deletion, "?dryRun=true");
@@ -57,7 +57,7 @@ class HistoryIT {
             statement.execute("INSERT INTO films VALUES (1, ''), (2, REPEAT('x', 5000000))");
             String large = "/v1/transactions/" + newest(api, "?table=shop.films&kind=insert");
             assertThat(api.get(large).json().path("complete").asBoolean(true)).isFalse();
-            assertThat(api.send("POST", large + "/revert", "{}").text()).contains("too large");
+            assertThat(api.send("POST", large + "/undo", "{}").text()).contains("too large");
         }
         assertThat(api.get("/v1/transactions/999999").status()).isEqualTo(404);
         assertThat(api.get("/v1/transactions?range=soon").status()).isEqualTo(400);
@@ -70,7 +70,7 @@ class HistoryIT {
     }
 
     private static JsonNode revert(ApiClient api, String seq, String query) throws Exception {
-        Answer answer = api.send("POST", "/v1/transactions/" + seq + "/revert" + query, "{}");
+        Answer answer = api.send("POST", "/v1/transactions/" + seq + "/undo" + query, "{}");
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         return answer.json();
     }

@@ -19,8 +19,8 @@ class LongLogIT {
     void aLongLogIsNotSentToANewNodeBesidesTheCopy() throws Exception {
         try (TestCluster cluster = TestCluster.builder()
                 .nodes(1)
-                .set(Setting.CLUSTER_TLS, "false")
-                .set(Setting.LOG_RETENTION_SIZE, "512MB")
+                .set(Setting.CLUSTER_TLS, "off")
+                .set(Setting.HISTORY_RETENTION_SIZE, "512MB")
                 .start()) {
             cluster.leader()
                     .execute(

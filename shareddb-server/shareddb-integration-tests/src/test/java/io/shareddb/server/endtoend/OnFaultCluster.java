@@ -15,5 +15,5 @@ import java.lang.annotation.Target;
 @Target(ElementType.TYPE)
 @SharedDbTest(
         mode = NodeMode.PROCESS,
-        settings = {"LEADER_TIMEOUT=1s", "LOG_RETENTION_SIZE=16MB", "CLUSTER_TLS=false", "CLIENT_TLS=off"})
+        settings = {"LEADER_TIMEOUT=1s", "HISTORY_RETENTION_SIZE=16MB", "CLUSTER_TLS=off", "CLIENT_TLS=off"})
 @interface OnFaultCluster {}

@@ -47,7 +47,7 @@ final class PageFigures implements Callable<Integer> {
         MEMORY
     }
 
-    @Option(names = "--ui-port", description = "Of any node.")
+    @Option(names = "--admin-port", description = "Of any node.")
     private int uiPort = 8008;
 
     @Option(names = "--mysql-ports", split = ",", description = "Of all nodes.")

@@ -40,10 +40,17 @@ class RefusedStartIT {
             String port = String.valueOf(taken.getLocalPort());
 
             Launcher.Outcome outcome = Launcher.run(
-                    directory, "up", "--dir", directory.resolve("new").toString(), "--nodes", "1", "--ui-port", port);
+                    directory,
+                    "up",
+                    "--dir",
+                    directory.resolve("new").toString(),
+                    "--nodes",
+                    "1",
+                    "--admin-port",
+                    port);
 
             assertThat(outcome.exitCode()).isEqualTo(3);
-            assertThat(outcome.output()).contains("--ui-port: " + port + " for node1 is in use");
+            assertThat(outcome.output()).contains("--admin-port: " + port + " for node1 is in use");
         }
     }
 }

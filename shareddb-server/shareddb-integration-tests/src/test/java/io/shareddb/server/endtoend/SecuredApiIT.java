@@ -48,9 +48,8 @@ class SecuredApiIT {
         return SharedDbNode.builder()
                 .dataDirectory(directory)
                 .password(TestCluster.DEFAULT_PASSWORD)
-                .ports(port, port + 1, port + 2, port + 3)
+                .ports(port, port + 1, port + 2)
                 .set(Setting.CLUSTER_SIZE, "1")
-                .set(Setting.UI_TLS, "on")
                 .set(Setting.METRICS_LOGIN, "true")
                 .set(Setting.CLUSTER_SECRET, secret)
                 .set(Setting.CLUSTER_SECRET_PREVIOUS, previous)
@@ -67,17 +66,17 @@ class SecuredApiIT {
             assertThat(send("GET", "/metrics", "", ROOT).statusCode()).isEqualTo(200);
             send("PUT", "/v1/secrets/key", "{\"value\":\"kept\"}", ROOT);
             cookie = logIn();
-            assertThat(send("GET", "/v1/session", "", cookie).statusCode()).isEqualTo(200);
-            send("DELETE", "/v1/session", "", cookie);
+            assertThat(send("GET", "/v1/login", "", cookie).statusCode()).isEqualTo(200);
+            send("DELETE", "/v1/login", "", cookie);
             Poll.until("the logout is stored", LIMIT, () -> value("SELECT COUNT(*) FROM shareddb.logouts")
                     .equals("1"));
             Poll.until("the login is audited", LIMIT, () -> send("GET", "/v1/audit", "", ROOT)
                     .body()
-                    .contains("POST /v1/session"));
+                    .contains("POST /v1/login"));
         }
         try (SharedDbNode node = start("the second secret", "the first secret")) {
             node.awaitReady(LIMIT);
-            assertThat(send("GET", "/v1/session", "", cookie).statusCode()).isEqualTo(401);
+            assertThat(send("GET", "/v1/login", "", cookie).statusCode()).isEqualTo(401);
             Poll.until("everything is encrypted again", LIMIT, () -> send("GET", "/v1/events", "", ROOT)
                     .body()
                     .contains("encrypted with the present CLUSTER_SECRET"));
@@ -113,7 +112,7 @@ class SecuredApiIT {
     private String[] logIn() throws Exception {
         List<String> cookies = send(
                         "POST",
-                        "/v1/session",
+                        "/v1/login",
                         "{\"user\":\"root\",\"password\":\"" + TestCluster.DEFAULT_PASSWORD + "\"}",
                         "Accept",
                         "*/*")

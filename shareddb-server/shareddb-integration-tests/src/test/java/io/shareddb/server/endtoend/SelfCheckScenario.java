@@ -109,16 +109,17 @@ record SelfCheckScenario(TestCluster cluster) {
     }
 
     private void scheduleStartsACheck() throws Exception {
-        assertThat(api().send("PATCH", "/v1/config", "{'CHECK_INTERVAL':'soon'}")
+        assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_INTERVAL':'soon'}")
                         .status())
                 .isEqualTo(400);
-        assertThat(api().send("PATCH", "/v1/config", "{'CHECK_INTERVAL':'1s'}").status())
+        assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_INTERVAL':'1s'}")
+                        .status())
                 .isEqualTo(200);
         Poll.until(
                 "a check has run by itself",
                 LIMIT,
                 () -> api().get("/v1/check").json().path("outcome").asText().equals("equal"));
-        assertThat(api().send("PATCH", "/v1/config", "{'CHECK_INTERVAL':null,'CHECK_DDL_DELAY':null}")
+        assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_INTERVAL':null,'CHECK_DDL_DELAY':null}")
                         .status())
                 .isEqualTo(200);
     }
@@ -127,7 +128,7 @@ record SelfCheckScenario(TestCluster cluster) {
     private void schemaChangeInARoutineIsChecked() throws Exception {
         awaitAllHealthy();
         TestNode former = cluster.leader();
-        assertThat(api().send("PATCH", "/v1/config", "{'CHECK_DDL_DELAY':'off'}")
+        assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_DDL_DELAY':'off'}")
                         .status())
                 .isEqualTo(200);
         execute(
@@ -149,7 +150,8 @@ record SelfCheckScenario(TestCluster cluster) {
         execute("CALL migrate()");
         cluster.switchover();
         awaitAllHealthy();
-        assertThat(api().send("PATCH", "/v1/config", "{'CHECK_DDL_DELAY':'1s'}").status())
+        assertThat(api().send("PATCH", "/v1/settings", "{'CHECK_DDL_DELAY':'1s'}")
+                        .status())
                 .isEqualTo(200);
         Poll.until("the health warns", LIMIT, () -> health().contains("self-check"));
         JsonNode report = api().get("/v1/check").json();

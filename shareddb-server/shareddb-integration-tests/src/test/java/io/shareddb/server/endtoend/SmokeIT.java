@@ -131,7 +131,7 @@ class SmokeIT {
                 Launcher.run(directory, up.arguments(directory.resolve("other")).toArray(String[]::new));
         assertThat(samePorts.exitCode()).isEqualTo(ExitCodes.CANNOT_START);
         assertThat(samePorts.output())
-                .contains("--mysql-port: " + cluster.node(0).mysqlPort() + " for node1 is in use");
+                .contains("--client-port: " + cluster.node(0).mysqlPort() + " for node1 is in use");
     }
 
     @Test
@@ -305,8 +305,8 @@ class SmokeIT {
         CutCommits.Told told = CutCommits.bySql(cluster, cluster.leader().index(), token);
         assertThat(told.outcome()).isEqualTo("committed");
 
-        ApiClient.Answer undone = new ApiClient(cluster.leader().uiPort())
-                .send("POST", "/v1/transactions/" + told.seq() + "/revert", "{}");
+        ApiClient.Answer undone =
+                new ApiClient(cluster.leader().uiPort()).send("POST", "/v1/transactions/" + told.seq() + "/undo", "{}");
 
         assertThat(undone.status()).as(undone.text()).isEqualTo(200);
         assertThat(state("undone")).containsExactlyElementsOf(before);

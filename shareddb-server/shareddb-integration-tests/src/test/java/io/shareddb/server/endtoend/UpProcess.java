@@ -43,9 +43,9 @@ final class UpProcess implements AutoCloseable {
                 "up",
                 "--dir=" + directory,
                 "--password=" + cluster.password(),
-                "--mysql-port=" + first.mysqlPort(),
-                "--ui-port=" + first.uiPort(),
-                "--api-port=" + first.apiPort(),
+                "--client-port=" + first.mysqlPort(),
+                "--admin-port=" + first.uiPort(),
+                "--cluster-port=" + first.apiPort(),
                 "--set=LEADER_TIMEOUT=10s"));
         String engine = first.environment().get(Setting.ENGINE_BINARY.name());
         if (engine != null) {

@@ -50,7 +50,7 @@ class WitnessIT {
                 .mode(NodeMode.PROCESS)
                 .set(Setting.LEADER_TIMEOUT, "1s")
                 .set(Setting.CLIENT_TLS, "off")
-                .set(Setting.CLUSTER_TLS, "false")
+                .set(Setting.CLUSTER_TLS, "off")
                 .build()) {
             cluster.node(2).set(Setting.NODE_KIND, "witness").set(Setting.ENGINE_CACHE, "/nonexistent");
             cluster.startNodes();

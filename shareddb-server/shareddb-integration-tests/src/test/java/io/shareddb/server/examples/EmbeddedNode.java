@@ -17,7 +17,7 @@ public final class EmbeddedNode {
         try (SharedDbNode node = SharedDbNode.builder()
                 .dataDirectory(directory)
                 .password("secret")
-                .ports(firstPort, firstPort + 1, firstPort + 2, firstPort + 3)
+                .ports(firstPort, firstPort + 1, firstPort + 2)
                 .start()) {
             node.awaitReady(Duration.ofMinutes(2));
             return query("jdbc:mysql://127.0.0.1:" + node.mysqlPort() + "/");

@@ -21,7 +21,7 @@ class LeaderOnlyLoginTest {
         try (TestProxy node = new TestProxy(TestProxy.config(), accounts)) {
             SQLException refused = catchThrowableOfType(SQLException.class, node::connect);
 
-            assertThat(refused.getMessage()).contains("AUTH_MASTER_ONLY", "connect to db2.example.org:3307");
+            assertThat(refused.getMessage()).contains("LOGIN_ON_LEADER_ONLY", "connect to db2.example.org:3307");
             assertThat(refused.getErrorCode()).isEqualTo(1290);
             assertThat(refused.getSQLState()).isEqualTo("08004");
             assertThat(node.proxy.metrics().counters().deniedLogins()).isZero();

@@ -46,7 +46,7 @@ final class ConfigCommand extends ClusterCommand {
 
     @Override
     int run(ManagementClient cluster, Output output) throws InterruptedException {
-        JsonNode answer = cluster.call(ApiRequest.get("/v1/config"));
+        JsonNode answer = cluster.call(ApiRequest.get("/v1/settings"));
         output.list(answer, settings(answer), COLUMNS);
         return ExitCodes.OK;
     }
@@ -59,7 +59,7 @@ final class ConfigCommand extends ClusterCommand {
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            Optional<JsonNode> setting = settings(cluster.call(ApiRequest.get("/v1/config"))).stream()
+            Optional<JsonNode> setting = settings(cluster.call(ApiRequest.get("/v1/settings"))).stream()
                     .filter(one -> one.path("name").asText().equalsIgnoreCase(name))
                     .findFirst();
             JsonNode found = setting.orElseThrow(() ->
@@ -77,7 +77,7 @@ final class ConfigCommand extends ClusterCommand {
 
         @Override
         ApiRequest request() {
-            return ApiRequest.change("PATCH", "/v1/config", values);
+            return ApiRequest.change("PATCH", "/v1/settings", values);
         }
 
         @Override
@@ -96,7 +96,7 @@ final class ConfigCommand extends ClusterCommand {
         ApiRequest request() {
             Map<String, @Nullable String> values = new HashMap<>();
             names.forEach(name -> values.put(name, null));
-            return ApiRequest.change("PATCH", "/v1/config", values);
+            return ApiRequest.change("PATCH", "/v1/settings", values);
         }
 
         @Override

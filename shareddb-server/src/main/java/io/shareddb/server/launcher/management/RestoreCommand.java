@@ -45,7 +45,7 @@ final class RestoreCommand extends ChangeCommand {
         boolean seq = at.matches("\\d+");
         return seq || at.matches("\\d{4}-.*:.*")
                 ? ApiRequest.change(
-                        "POST", "/v1/rollback", Map.of(seq ? "toSeq" : "toTime", Figures.withZone(at), "only", only))
+                        "POST", "/v1/restore", Map.of(seq ? "toSeq" : "toTime", Figures.withZone(at), "only", only))
                 : ApiRequest.change("POST", BackupCommand.path(at) + "/restore", Map.of("only", only));
     }
 

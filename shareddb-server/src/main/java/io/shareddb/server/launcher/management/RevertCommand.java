@@ -46,7 +46,7 @@ final class RevertCommand extends ChangeCommand {
     ApiRequest request() {
         return ApiRequest.change(
                 "POST",
-                "/v1/transactions/" + ApiRequest.encode(seq) + "/revert",
+                "/v1/transactions/" + ApiRequest.encode(seq) + "/undo",
                 Map.of("onConflict", onConflict.name().toLowerCase(Locale.ROOT)));
     }
 

@@ -53,7 +53,7 @@ final class SupportBundleCommand extends ClusterCommand {
         try (SupportBundle bundle = new SupportBundle(Files.newOutputStream(target), cluster)) {
             try {
                 JsonNode nodes = bundle.add("cluster.json", "/v1/cluster").path("nodes");
-                bundle.add("config.json", "/v1/config");
+                bundle.add("config.json", "/v1/settings");
                 bundle.add("events.json", "/v1/events");
                 bundle.add("operations.json", "/v1/operations");
                 bundle.add("metrics.json", "/v1/metrics?range=1h");
