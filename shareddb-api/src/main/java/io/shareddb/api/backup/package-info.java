@@ -1,6 +1,6 @@
 /**
  * Backups, restores and branches as operations of the cluster. {@link BackupFeature} puts the parts together;
- * {@code docs/backups.md} says what they promise.
+ * {@code docs/how-to/back-up-and-restore.md} describes their behavior.
  */
 @NullMarked
 package io.shareddb.api.backup;

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The memory budgets that all sessions of a proxy share. Thread-safe.
  *
  * <p>Commands wait for their budget. A client gets an error at the limit of retained state, such as prepared
- * statements, because waiting would not free anything. {@code docs/limits.md} lists the budgets.
+ * statements, because waiting would not free anything. {@code docs/reference/limits.md} lists the budgets.
  */
 public final class NodeMemory {
 

@@ -6,7 +6,7 @@ import io.shareddb.replication.engine.parser.RefusalTable.Variable;
 import java.util.List;
 import java.util.Set;
 
-/** The table behind what MariaDB refuses; {@code docs/limits.md} says the same to users. Names are in upper case. */
+/** The statements refused on MariaDB, as listed in {@code docs/reference/limits.md}. Names are in upper case. */
 final class RefusedStatements {
     private static final String MANAGED = "replication is managed by the cluster; nothing to do here";
     private static final String LOG = "the change would be missing on the other nodes; leave it on";

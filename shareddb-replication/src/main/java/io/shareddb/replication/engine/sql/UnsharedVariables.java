@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Global variables that clients may set, and that stay on the leader's engine all the same; {@code docs/limits.md} says
- * so to users. What the {@link RefusalTable} refuses is not among them: nobody can set it.
+ * Global variables that clients may set but that apply only to the leader's engine. {@code docs/reference/sql.md} lists
+ * them. Variables that the {@link RefusalTable} refuses are not included.
  */
 final class UnsharedVariables {
     /**

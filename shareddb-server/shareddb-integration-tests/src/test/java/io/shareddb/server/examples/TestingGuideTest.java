@@ -14,6 +14,6 @@ class TestingGuideTest {
         // Surefire runs the guide's class in a plain project. Here it runs with the integration tests.
         String example = source.substring(source.indexOf("import ")).replace("OrdersIT", "OrdersTest");
 
-        assertThat(Path.of("../../docs/testing.md")).content().contains(example);
+        assertThat(Path.of("../../docs/how-to/test.md")).content().contains(example);
     }
 }

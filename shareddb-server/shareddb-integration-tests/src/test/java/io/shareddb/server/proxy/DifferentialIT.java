@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Statements give the same answers on an engine itself, on the leader's node and on a follower's, packet for packet:
- * columns, rows, status, insert ids, counts, warnings, errors. What differs, and may, stands in {@code docs/limits.md}.
+ * columns, rows, status, insert ids, counts, warnings, errors. {@code docs/reference/limits.md} lists the exceptions.
  *
  * <p>Both nodes' proxies stand before the same engine, so that a local read sees at once what was written through the
  * other connection, and every difference is a proxy's doing.

@@ -210,8 +210,8 @@ final class WireSession implements AutoCloseable {
         }
 
         /**
-         * Without what the optimizer chose, which statistics decide, and what {@code docs/limits.md} says of session
-         * changes.
+         * Omits the optimizer's flags, which depend on statistics, and the differences in session tracking that
+         * {@code docs/reference/limits.md} lists.
          */
         private String line(OkPacket ok) {
             List<SessionChange> changes =
