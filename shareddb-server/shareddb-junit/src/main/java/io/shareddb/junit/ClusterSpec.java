@@ -15,7 +15,7 @@ record ClusterSpec(int nodes, NodeMode mode, Map<Setting, String> settings) {
             Setting setting = Setting.ofVariable(parts[0].strip())
                     .filter(known -> parts.length == 2)
                     .orElseThrow(() -> new ExtensionConfigurationException("@SharedDbTest settings: " + text
-                            + " (expected: NAME=VALUE with a name from docs/configuration.md)"));
+                            + " (expected: NAME=VALUE with a name from docs/reference/settings.md)"));
             settings.put(setting, parts[1]);
         }
         return new ClusterSpec(annotation.nodes(), annotation.mode(), settings);

@@ -1,0 +1,99 @@
+package io.shareddb.server.endtoend;
+
+/**
+ * Executes the {@code sh} blocks of the README and of the tutorials, in order, and compares their output with the
+ * {@code text} block that follows them. Only the ports and the working directory differ from a reader's.
+ */
+@Tag(Tags.MARIADB)
+class TutorialIT {
+    private static final Logger log = LoggerFactory.getLogger(TutorialIT.class);
+private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Pattern BLOCK = Pattern.compile("(?s)```sh\\n(.*?)\\n```(?:\\s+```text\\n(.*?)\\n```)?");
+    private static final List<String> PAGES =
+            List.of("README.md", "docs/tutorial/first-cluster.md", "docs/tutorial/undo-a-mistake.md");
+
+    /** Carries the variables from one block to the next, as one terminal would. */
+    private static final String SHELL = "set -aeo pipefail; [ ! -f variables ] || . ./variables\n%s\nexport -p >variables";
+
+    private final int firstPort = FreePorts.block(9);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void commandsWorkAsWritten() throws Exception {
+        Path script = Files.writeString(
+                directory.resolve("shareddb"),
+                "#!/bin/sh\nexec '" + Launcher.REPOSITORY.resolve("shareddb") + "' \"$@\"\n");
+        assertThat(script.toFile().setExecutable(true)).isTrue();
+        Path printed = directory.resolve("up.out");
+        Process up = start(
+                "exec ./shareddb up --admin-port %d --client-port %d --cluster-port %d"
+                        .formatted(firstPort, firstPort + 3, firstPort + 6), printed);
+        try {
+            Poll.until(() -> "up is ready", LIMIT, () -> {
+                assertThat(up.isAlive()).as(Files.readString(printed)).isTrue();
+                return Files.readString(printed).contains("reset-password");
+            });
+            for (String page : PAGES) {
+                follow(Files.readString(Launcher.REPOSITORY.resolve(page)));
+            }
+        } finally {
+            List<ProcessHandle> nodes = up.descendants().toList();
+            up.destroy();
+            if (!up.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+                up.destroyForcibly();
+                nodes.forEach(ProcessHandle::destroyForcibly);
+            }
+        }
+    }
+
+    private void follow(String page) throws Exception {
+        Matcher block = BLOCK.matcher(page);
+        int blocks = 0;
+        for (; block.find(); blocks++) {
+            String commands = withTestPorts(block.group(1));
+            Pattern expected = expectation(Objects.requireNonNullElse(block.group(2), ""));
+            if (commands.endsWith("./shareddb status") && block.group(2) != null) { // readers repeat this command
+                Poll.until(commands, LIMIT, () -> expected.matcher(run(commands).output()).find());
+            } else if (!commands.equals("./shareddb up")) {
+                Launcher.Outcome outcome = run(commands);
+                assertThat(outcome.exitCode()).as("%s%n%s", commands, outcome.output()).isZero();
+                assertThat(outcome.output()).as(commands).containsPattern(expected);
+            }
+        }
+        assertThat(blocks).isGreaterThan(1);
+    }
+
+    private String withTestPorts(String commands) {
+        return Pattern.compile(":(8008|8009|8010)")
+                .matcher(commands)
+                .replaceAll(port -> ":" + (firstPort + Integer.parseInt(port.group(1)) - 8008));
+    }
+
+    private static Pattern expectation(String sample) {
+        return Pattern.compile(Pattern.quote(sample).replace("...", "\\E.*\\Q").replace("\n", "\\E\\R\\Q"));
+    }
+
+    private Launcher.Outcome run(String commands) throws Exception {
+        Path output = directory.resolve("commands.out");
+        Process process = start(SHELL.formatted(commands), output);
+        if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            throw new AssertionError("did not end: " + commands + "\n" + Files.readString(output));
+        }
+        log.info("$ {}\n{}", commands, Files.readString(output));
+        return new Launcher.Outcome(process.exitValue(), Files.readString(output));
+    }
+
+    private Process start(String commands, Path output) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("bash", "-c", commands)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("SHAREDDB_URL", "http://127.0.0.1:" + firstPort);
+        return builder.start();
+    }
+}
