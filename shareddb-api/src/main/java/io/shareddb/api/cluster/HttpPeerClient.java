@@ -28,6 +28,7 @@ import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.cluster.repair.SnapshotFetcher;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.log.NodeId;
 import io.shareddb.replication.snapshot.CopyForm;
 import io.shareddb.replication.tls.NodeTls;
@@ -192,7 +193,7 @@ public final class HttpPeerClient
         Throwable cause = Failures.cause(failure);
         String why = cause instanceof HttpTimeoutException || cause instanceof TimeoutException
                 ? "no answer in time"
-                : cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+                : FailureText.of(cause);
         return new PeerException(Reason.UNREACHABLE, address + ": " + why, cause);
     }
 

@@ -1,9 +1,8 @@
 package io.shareddb.replication.engine.managed;
 
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.failure.FailureText;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 
 /** What fails with files, told as an engine's failure. */
 final class EngineFiles {
@@ -35,9 +34,6 @@ final class EngineFiles {
     }
 
     static String reason(IOException e) {
-        if (e instanceof AccessDeniedException) {
-            return e.getMessage() + ": permission denied";
-        }
-        return e instanceof FileSystemException || e.getMessage() == null ? e.toString() : e.getMessage();
+        return FailureText.of(e);
     }
 }
