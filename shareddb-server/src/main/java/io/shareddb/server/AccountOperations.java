@@ -51,7 +51,7 @@ final class AccountOperations {
     /** Those of this node's engine. */
     AccountAnswer here(AccountQuery query) {
         EngineAccounts.Source source =
-                engine.get().orElseThrow(() -> new OperationException("this node's engine does not run now"));
+                engine.get().orElseThrow(() -> new OperationException("this node's engine is not running"));
         try (Connection connection = source.administration().getConnection()) {
             return new AccountAnswer(EngineAccounts.read(connection, source, query.user()).stream()
                     .map(account -> new AccountAnswer.Account(
@@ -89,7 +89,7 @@ final class AccountOperations {
                 why = String.valueOf(e.getMessage());
             }
         }
-        throw new IOException("no other node tells its accounts: " + why);
+        throw new IOException("no other node returned its accounts: " + why);
     }
 
     /** Changes a password on the leader's engine, and so on all. */
@@ -104,15 +104,15 @@ final class AccountOperations {
         return member.member(leader.get())
                 .map(there -> peers.password(there.api(), request))
                 .orElseGet(() -> CompletableFuture.failedFuture(
-                        new OperationException("it is not known where the leader is, " + leader.get())));
+                        new OperationException("the leader's address is unknown: " + leader.get())));
     }
 
     /** The same if this node leads. */
     PasswordResult passwordHere(PasswordRequest request) {
         EngineProcess running = member.engine()
                 .filter(process -> member.role().view().writable())
-                .orElseThrow(
-                        () -> new OperationException("this node does not lead, or takes no writes now; try again"));
+                .orElseThrow(() -> new OperationException(
+                        "this node is not the leader, or does not accept writes now; try again"));
         if (request.user().equalsIgnoreCase(EngineAccess.OPERATOR)) {
             throw new OperationException("the cluster administers its engines with " + EngineAccess.OPERATOR);
         }
@@ -144,7 +144,8 @@ final class AccountOperations {
                 session.executeRaw("ALTER USER " + identified + " ACCOUNT UNLOCK");
             }
         } catch (SQLException e) { // whose message does not show the statement
-            throw new OperationException("the engine refuses it: error " + e.getErrorCode() + " " + e.getMessage());
+            throw new OperationException(
+                    "the engine refused the change: error " + e.getErrorCode() + " " + e.getMessage());
         }
         log.warn("password of {} was reset from a node's machine: created={}", request, created);
         return new PasswordResult(created);

@@ -127,7 +127,7 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                     "settings",
                     "info",
                     null,
-                    "Secrets are encrypted with the present CLUSTER_SECRET",
+                    "Secrets are encrypted with the current CLUSTER_SECRET",
                     "All reachable nodes use it, so CLUSTER_SECRET_PREVIOUS can be removed.");
         }
     }

@@ -39,6 +39,7 @@ import io.shareddb.replication.engine.EngineKind;
 import io.shareddb.replication.engine.EngineProcess;
 import io.shareddb.replication.engine.managed.MachineBoot;
 import io.shareddb.replication.engine.managed.ManagedEngine;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.folder.FileIdentity;
 import io.shareddb.replication.log.LogCorruptException;
@@ -261,7 +262,7 @@ final class ClusterMember implements AutoCloseable {
     /** A process keeps writing to files that were deleted, but its commits would not survive a restart. */
     private void checkFiles(NodeLayout layout) {
         if (logRuns && logLock.isLost()) {
-            failed.accept(new IOException(layout.log() + " was deleted or replaced while the node ran"));
+            failed.accept(new IOException(layout.log() + " was deleted or replaced while the node was running"));
         }
         engine().ifPresent(EngineProcess::killIfDataIsDeleted);
     }
@@ -303,7 +304,7 @@ final class ClusterMember implements AutoCloseable {
             replacement.want(String.valueOf(e.getMessage()));
             throw e;
         } catch (IOException e) {
-            throw failsSoon(new UncheckedIOException("the log cannot start: " + e.getMessage(), e));
+            throw failsSoon(new UncheckedIOException("the Raft log cannot start: " + e.getMessage(), e));
         } catch (RuntimeException e) {
             throw failsSoon(e);
         }
@@ -368,7 +369,7 @@ final class ClusterMember implements AutoCloseable {
         @Override
         public void onReseedRequired(long firstAvailable) {
             tell(told -> told.onReseedRequired(firstAvailable));
-            replacement.want("its log lacks entries that nobody keeps any more, up to " + (firstAvailable - 1));
+            replacement.want("its Raft log lacks entries that no other node retains, up to " + (firstAvailable - 1));
         }
 
         @Override
@@ -413,7 +414,7 @@ final class ClusterMember implements AutoCloseable {
         try {
             look.run();
         } catch (RuntimeException e) { // the log is closing, or a file cannot be read: the next look may do better
-            logger.warn("cannot clean up: {}", e.toString());
+            logger.warn("cannot clean up: {}", FailureText.of(e));
         }
     }
 
@@ -426,7 +427,7 @@ final class ClusterMember implements AutoCloseable {
             }
             deleteFormer();
         } catch (RuntimeException | IOException e) {
-            logger.warn("cannot look after the members: {}", e.toString());
+            logger.warn("cannot update the membership: {}", FailureText.of(e));
         }
     }
 
@@ -566,7 +567,7 @@ final class ClusterMember implements AutoCloseable {
                 .flatMap(running -> source(running, form))
                 .map(source -> (out, progress) -> source.writeTo(out, done -> {
                     if (takesOver()) {
-                        throw new EngineException(own + " gives no copy while it comes to lead");
+                        throw new EngineException(own + " cannot provide a copy while it is becoming the leader");
                     }
                     progress.accept(done);
                 }));

@@ -86,9 +86,9 @@ final class EngineChoice {
         Path data = layout.directory().resolve("data");
         if (config.engine().external().isEmpty() && Files.exists(data)) {
             throw new EngineException(
-                    data + " holds an engine's files, but this node is in no cluster yet (expected: none."
-                            + " To adopt that database, run its engine yourself and name it with ENGINE_HOST and"
-                            + " ENGINE_PORT; else move the folder away)");
+                    data + " holds an engine's files, but this node is not in a cluster yet (expected: no"
+                            + " files. To adopt that database, run its engine yourself and set ENGINE_HOST and"
+                            + " ENGINE_PORT; otherwise move the directory away)");
         }
     }
 
@@ -194,7 +194,7 @@ final class EngineChoice {
             return ManagedEngine.families().stream()
                     .filter(family -> family.name().equals(name))
                     .findFirst()
-                    .orElseThrow(() -> new IOException(file + " names no family of engines: " + name));
+                    .orElseThrow(() -> new IOException(file + " names an unknown engine family: " + name));
         }
         String last = "";
         while (true) {
@@ -204,9 +204,9 @@ final class EngineChoice {
                 return family;
             } catch (EngineException e) {
                 String why = String.valueOf(e.getMessage());
-                waits.accept("waits for its engine: " + why);
+                waits.accept("waiting for its engine: " + why);
                 if (!why.equals(last)) {
-                    log.warn("{} waits for its engine: {}", config.nodeName(), why);
+                    log.warn("{} is waiting for its engine: {}", config.nodeName(), why);
                 }
                 last = why;
             }

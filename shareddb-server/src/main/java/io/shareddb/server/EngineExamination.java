@@ -35,7 +35,7 @@ final class EngineExamination implements OwnEngine, AutoCloseable {
     private final Supplier<FoundEngine> examine;
     private final Optional<Reading> reading;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile Seen seen = new Seen(Optional.empty(), "it was not looked at yet");
+    private volatile Seen seen = new Seen(Optional.empty(), "it has not been examined yet");
     private volatile boolean compare;
     private volatile @Nullable ContentDigest digest;
     private volatile long digestNanos; // when it was finished
@@ -95,7 +95,7 @@ final class EngineExamination implements OwnEngine, AutoCloseable {
     /** Why it is not known what the engine holds; empty if it is. */
     Optional<String> trouble() {
         String trouble = seen.trouble();
-        return trouble.isEmpty() ? Optional.empty() : Optional.of("waits for its engine: " + trouble);
+        return trouble.isEmpty() ? Optional.empty() : Optional.of("waiting for its engine: " + trouble);
     }
 
     private void run() {
@@ -128,7 +128,7 @@ final class EngineExamination implements OwnEngine, AutoCloseable {
         } catch (EngineException e) {
             String why = String.valueOf(e.getMessage());
             if (!why.equals(seen.trouble())) {
-                log.warn("{} waits for its engine: {}", node, why);
+                log.warn("{} is waiting for its engine: {}", node, why);
             }
             seen = new Seen(Optional.empty(), why);
         }

@@ -77,7 +77,7 @@ final class LogRetentionAdapter implements Storage.History, AutoCloseable {
         try {
             EngineBinlogs.trim(ours.access());
         } catch (EngineException e) {
-            logger.debug("old binlogs stay for now: {}", e.toString());
+            logger.debug("cannot purge old binlogs yet: {}", e.toString());
         } finally {
             trimming.set(false);
         }

@@ -47,7 +47,7 @@ record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) imp
     @Override
     public LogArchive archive() {
         return node.archive()
-                .orElseThrow(() -> new ProblemException(Problem.unavailable(node.own() + " is in no cluster yet")));
+                .orElseThrow(() -> new ProblemException(Problem.unavailable(node.own() + " is not in a cluster yet")));
     }
 
     @Override
@@ -62,7 +62,7 @@ record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) imp
 
     private ProblemException notReady() {
         return new ProblemException(
-                Problem.unavailable(node.own() + " has no engine that is ready, or it comes to lead"));
+                Problem.unavailable(node.own() + " has no ready engine, or is becoming the leader"));
     }
 
     @Override
@@ -85,8 +85,8 @@ record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) imp
                 409,
                 "no-scratch-engine",
                 "This needs a scratch engine",
-                node.own() + " has no program of " + needed.series() + " for a scratch engine: " + found,
-                "Install the server program on the node's machine, and name it with ENGINE_BINARY."));
+                node.own() + " has no " + needed.series() + " server program for a scratch engine: " + found,
+                "Install the server program on the node's machine, and set ENGINE_BINARY to its path."));
     }
 
     @Override

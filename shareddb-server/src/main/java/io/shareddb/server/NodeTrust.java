@@ -54,7 +54,7 @@ public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<Clust
                     previous.map(other -> other.key(Purpose.NODE_AUTHORITY))));
         } else {
             log.warn(
-                    "{} takes whoever reaches its port {} for a node: CLUSTER_TLS=off",
+                    "{} trusts every connection to its port {} as a node, because CLUSTER_TLS=off",
                     config.nodeName(),
                     config.ports().api());
         }
@@ -78,7 +78,7 @@ public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<Clust
         NodeTls tls = NodeTls.ofFiles(files.certificate(), files.key(), files.authorities());
         if (tls.expires().isBefore(Instant.now().plus(EXPIRES_SOON))) {
             log.warn(
-                    "{} will be refused by the other nodes from {} on: its certificate {} expires",
+                    "{} will be refused by the other nodes after {}, when its certificate {} expires",
                     node,
                     tls.expires(),
                     files.certificate());

@@ -94,7 +94,7 @@ final class Operations {
         return node.equals(own.id())
                 ? member.role().handOver(Optional.empty(), false).thenCompose(leader -> member.member(leader)
                         .map(next -> peers.remove(next.api(), exact))
-                        .orElseGet(() -> refused("it is not known where the new leader is, " + leader)))
+                        .orElseGet(() -> refused("the new leader's address is unknown: " + leader)))
                 : member.role()
                         .prepareRemoval()
                         .thenCompose(synced -> member.keeper().remove(node, request.force()))
@@ -118,7 +118,7 @@ final class Operations {
                 ? here.get()
                 : member.member(leader.get())
                         .map(elsewhere)
-                        .orElseGet(() -> refused("it is not known where the leader is, " + leader.get()));
+                        .orElseGet(() -> refused("the leader's address is unknown: " + leader.get()));
     }
 
     private Optional<Member> named(String text) {
@@ -129,7 +129,7 @@ final class Operations {
     }
 
     private String unknown(String text) {
-        return "node: " + text + " (expected: the id, or the name if only one has it, of "
+        return "node: " + text + " (expected: the id or the unique name of one of "
                 + String.join(
                         ", ", member.members().stream().map(Member::describe).toList()) + ")";
     }

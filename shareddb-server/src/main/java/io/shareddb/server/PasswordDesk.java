@@ -4,6 +4,7 @@ import io.shareddb.api.audit.AuditWriter;
 import io.shareddb.cluster.peer.Failures;
 import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.cluster.peer.PasswordResult;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.server.layout.PasswordInbox;
 import java.io.IOException;
 import java.util.Optional;
@@ -47,7 +48,7 @@ final class PasswordDesk implements AutoCloseable {
                 inbox.reply(answer(request.get()));
             }
         } catch (IOException | RuntimeException e) {
-            log.warn("a request for a new password cannot be answered: {}", e.toString());
+            log.warn("cannot answer a password reset request: {}", FailureText.of(e));
         }
     }
 

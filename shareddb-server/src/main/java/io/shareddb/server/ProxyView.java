@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /** What the proxy sees of the node, from before it is a member. Thread-safe; nothing blocks. */
 final class ProxyView implements ClusterAccess, CommitGate {
     private static final RoleView FORMING =
-            new RoleView(NodeState.STARTING, "forms the cluster", 0, Optional.empty(), false, false, false);
+            new RoleView(NodeState.STARTING, "forming the cluster", 0, Optional.empty(), false, false, false);
 
     /** How long a login waits for changes of accounts at most; then it is judged by those that the engine has. */
     private static final Duration ACCOUNTS_WAIT = Duration.ofSeconds(2);

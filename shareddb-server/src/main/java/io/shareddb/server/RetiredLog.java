@@ -37,7 +37,7 @@ record RetiredLog(NodeLayout layout) {
                 Folders.wipe(directory);
             } else {
                 DurableFiles.move(directory, target);
-                logger.info("{} of {} is laid aside in {}", directory.getFileName(), former.id(), place);
+                logger.info("{} of {} was moved to {}", directory.getFileName(), former.id(), place);
             }
         }
     }
@@ -46,7 +46,7 @@ record RetiredLog(NodeLayout layout) {
     void delete() throws IOException {
         if (Files.exists(layout.former())) {
             try (Stream<Path> kept = Files.list(layout.former())) {
-                logger.info("the former logs {} are deleted", kept.toList());
+                logger.info("deleted the former Raft logs {}", kept.toList());
             }
             Folders.delete(layout.former());
         }

@@ -85,7 +85,7 @@ final class SecretRotation implements AutoCloseable {
                 }
             }
         } catch (RuntimeException e) { // for example, the leader has changed
-            log.info("stored secrets keep their encryption until the next attempt: {}", e.getMessage());
+            log.info("cannot re-encrypt the stored secrets; will retry: {}", e.getMessage());
         }
     }
 

@@ -142,7 +142,7 @@ public final class SharedDbNode implements AutoCloseable {
     private volatile @Nullable Operations operations;
     private volatile @Nullable LoginCheck logins;
     private volatile @Nullable AccountOperations accountOperations;
-    private volatile String waitsFor = "looks for its cluster";
+    private volatile String waitsFor = "looking for its cluster";
     private volatile @Nullable String refusal; // why this node does nothing, and stays up to say so
     private boolean closed; // guarded by this
 
@@ -358,7 +358,7 @@ public final class SharedDbNode implements AutoCloseable {
     private List<AccountReader.Account> accountsElsewhere(String user) throws IOException {
         AccountOperations known = accountOperations;
         if (known == null) {
-            throw new IOException("this node is no member yet: " + waitsFor);
+            throw new IOException("this node is not a member yet: " + waitsFor);
         }
         return known.elsewhere(user);
     }
@@ -428,7 +428,7 @@ public final class SharedDbNode implements AutoCloseable {
             }
             if (local.removed().isPresent()) {
                 refusal = new RemovedException(own.id(), local.removed().get()).getMessage();
-                log.error("{} does nothing: {}", config.nodeName(), refusal);
+                log.error("{} is inactive: {}", config.nodeName(), refusal);
                 return;
             }
             if (local.agreed().isEmpty()) {
@@ -579,14 +579,14 @@ public final class SharedDbNode implements AutoCloseable {
     private <T> CompletionStage<T> operations(Function<Operations, CompletionStage<T>> operation) {
         Operations known = operations;
         return known == null
-                ? CompletableFuture.failedFuture(new OperationException("this node is no member yet: " + waitsFor))
+                ? CompletableFuture.failedFuture(new OperationException("this node is not a member yet: " + waitsFor))
                 : operation.apply(known);
     }
 
     private <T> CompletionStage<T> accounts(Function<AccountOperations, CompletionStage<T>> operation) {
         AccountOperations known = accountOperations;
         return known == null
-                ? CompletableFuture.failedFuture(new OperationException("this node is no member yet: " + waitsFor))
+                ? CompletableFuture.failedFuture(new OperationException("this node is not a member yet: " + waitsFor))
                 : operation.apply(known);
     }
 
@@ -716,7 +716,8 @@ public final class SharedDbNode implements AutoCloseable {
         public CompletionStage<Void> reseed(String reason) {
             ClusterMember joined = member;
             return joined == null
-                    ? CompletableFuture.failedFuture(new OperationException("this node is no member yet: " + waitsFor))
+                    ? CompletableFuture.failedFuture(
+                            new OperationException("this node is not a member yet: " + waitsFor))
                     : joined.role().reseed(reason);
         }
 

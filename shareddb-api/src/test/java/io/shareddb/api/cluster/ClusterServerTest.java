@@ -267,7 +267,7 @@ class ClusterServerTest {
                     .hasMessageContaining("is CLUSTER_SECRET the same on all nodes?");
             assertThat(warnings.poll(10, TimeUnit.SECONDS))
                     .startsWith("node1 has no connection with a peer at 127.0.0.1:")
-                    .contains("it refuses our certificate")
+                    .contains("it rejects this node's certificate")
                     .endsWith("is CLUSTER_SECRET the same on all nodes?");
             assertThatThrownBy(() -> stranger.open(donor, CopyForm.ROWS)).hasMessageContaining("CLUSTER_SECRET");
         }
@@ -294,7 +294,7 @@ class ClusterServerTest {
             byte[] answer = socket.getInputStream().readAllBytes();
             assertThat(new String(answer, StandardCharsets.ISO_8859_1)).doesNotContain("HTTP");
         }
-        assertThat(warnings.poll(10, TimeUnit.SECONDS)).contains("it does not speak TLS");
+        assertThat(warnings.poll(10, TimeUnit.SECONDS)).contains("it does not use TLS");
     }
 
     @Test

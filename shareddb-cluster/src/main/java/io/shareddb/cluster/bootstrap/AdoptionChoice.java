@@ -54,19 +54,19 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
             boolean givenUp = holdsData() && !kept;
             String problem;
             if (engine == null) {
-                problem = "it is not known yet what the engine holds";
+                problem = "the engine has not been examined yet";
             } else if (kept && !holdsData()) {
                 problem = "the engine holds no data";
             } else if (givenUp && adopted.isEmpty()) {
                 problem = "the engine holds data (expected: none)";
             } else if (givenUp && !adopt.equals(adopted)) {
-                problem = "the engine holds data (expected: ADOPT=" + adopted + ", to replace them)";
+                problem = "the engine holds data (expected: ADOPT=" + adopted + ", which replaces that data)";
             } else {
                 return;
             }
-            throw new IllegalArgumentException("plan: begins with "
-                    + (adopted.isEmpty() ? "no database" : "the database of " + adopted) + ", but of "
-                    + member.describe() + " " + problem);
+            throw new IllegalArgumentException(
+                    "plan: starts with " + (adopted.isEmpty() ? "no database" : "the database of " + adopted)
+                            + ", but on " + member.describe() + " " + problem);
         }
     }
 
@@ -103,7 +103,7 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
                 .map(each -> each.member().describe())
                 .toList();
         if (!unknown.isEmpty()) {
-            return undecided("what the engine holds is not known yet of " + String.join(", ", unknown));
+            return undecided("the engine has not been examined yet on " + String.join(", ", unknown));
         }
         List<Candidate> full = candidates.stream().filter(Candidate::holdsData).toList();
         String name = names.iterator().next();
@@ -121,17 +121,17 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
                 .filter(each -> each.member().name().equals(name))
                 .toList();
         if (found.size() != 1) {
-            return undecided("ADOPT=" + name + " names " + found.size() + " nodes (expected: one of "
+            return undecided("ADOPT=" + name + " matches " + found.size() + " nodes (expected: one of "
                     + String.join(
                             ", ",
                             candidates.stream()
                                     .map(each -> each.member().name())
-                                    .toList())
-                    + ", each with a name of its own)");
+                                    .toList()) + ", each with a unique NODE_NAME)");
         }
         if (!found.get(0).holdsData()) {
-            return undecided("ADOPT=" + name + ", but its engine holds no data (expected: the node with the data, or no"
-                    + " ADOPT)");
+            return undecided(
+                    "ADOPT=" + name + ", but the engine of that node holds no data (expected: the node with the data,"
+                            + " or no ADOPT)");
         }
         return new AdoptionChoice(Optional.of(found.get(0).member().id()), "", false);
     }
@@ -150,7 +150,8 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
             names.add("ADOPT=" + each.member().name());
         }
         return full.size() + " engines hold data: " + ContentComparison.describe(engines) + ". Set "
-                + String.join(" or ", names) + " on all nodes: the data of the others are then DELETED and replaced by"
-                + " copies. Or empty all engines but one";
+                + String.join(" or ", names)
+                + " on all nodes: the data on the other nodes is then DELETED and replaced by a copy."
+                + " Alternatively, empty all engines but one";
     }
 }

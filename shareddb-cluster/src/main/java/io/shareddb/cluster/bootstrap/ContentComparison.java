@@ -37,7 +37,7 @@ final class ContentComparison {
         engines.forEach((node, engine) -> {
             ContentDigest digest = engine.digest();
             if (digest == null) {
-                reading.add(node + " has not begun");
+                reading.add(node + " has not started");
             } else if (digest.finished()) {
                 digests.put(node, digest);
             } else {
@@ -45,7 +45,9 @@ final class ContentComparison {
             }
         });
         return String.join(" and ", summaries) + ". "
-                + (reading.isEmpty() ? compared(digests) : "They are being compared: " + String.join(", ", reading));
+                + (reading.isEmpty()
+                        ? compared(digests)
+                        : "The engines are being compared: " + String.join(", ", reading));
     }
 
     private static String summary(Database database) {
@@ -89,15 +91,13 @@ final class ContentComparison {
                                 .map(each -> each.getValue().rows() + " on " + each.getKey())
                                 .collect(Collectors.joining(", ")));
             } else if (distinct(parts.values().stream().map(Part::checksum)) > 1) {
-                differences.add("rows of " + name + ": as many on each, with other values");
+                differences.add("rows of " + name + ": same count, different values");
             }
         }
-        String rest = unread.isEmpty()
-                ? ""
-                : "; not compared for want of time, being large: " + listed(new ArrayList<>(unread));
+        String rest = unread.isEmpty() ? "" : "; too large to compare in time: " + listed(new ArrayList<>(unread));
         return differences.isEmpty()
-                ? "No difference was found, by counts and checksums of all rows and by definitions" + rest
-                : "They differ: " + listed(differences) + rest;
+                ? "No difference was found in definitions, row counts or checksums" + rest
+                : "The engines differ: " + listed(differences) + rest;
     }
 
     private static boolean isIn(String name, String database) {

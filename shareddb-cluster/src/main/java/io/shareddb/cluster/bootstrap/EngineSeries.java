@@ -20,7 +20,7 @@ public final class EngineSeries {
         if (kinds.stream().allMatch(kind -> kind.fits(kinds.get(0)))) {
             return Optional.empty();
         }
-        return Optional.of("the engines do not fit together: "
+        return Optional.of("the engines are incompatible: "
                 + String.join(
                         ", ",
                         candidates.stream()
@@ -35,7 +35,7 @@ public final class EngineSeries {
     public static Optional<String> problem(EngineKind cluster, EngineKind joining) {
         return cluster.fits(joining)
                 ? Optional.empty()
-                : Optional.of("its engine is " + joining.describe() + ", the cluster's " + cluster.describe()
+                : Optional.of("its engine is " + joining.describe() + ", but the cluster uses " + cluster.describe()
                         + " (expected: any " + cluster.series() + ")");
     }
 }

@@ -106,7 +106,7 @@ public final class Formation {
             String reason = ((FormationStep.Waiting) step).reason();
             waits.accept(reason);
             if (!reason.equals(said) || System.nanoTime() - saidNanos > REMIND.toNanos()) {
-                log.info("{} waits for its cluster: {}", own.id(), reason);
+                log.info("{} is not in a cluster yet: {}", own.id(), reason);
                 said = reason;
                 saidNanos = System.nanoTime();
             }
@@ -167,14 +167,14 @@ public final class Formation {
             return join(without);
         }
         if (!own.kind().votes()) {
-            return new FormationStep.Waiting("a cluster to join: a replica forms none" + around.problemText());
+            return new FormationStep.Waiting(
+                    "waiting for a cluster to join, because a replica cannot form one" + around.problemText());
         }
         for (PeerReport peer : peers.values()) {
             Membership plan = peer.agreed();
             if (plan == null && votes(peer) && peer.clusterSize() != config.clusterSize()) {
-                return new FormationStep.Refused(
-                        peer.member().describe() + " waits for CLUSTER_SIZE=" + peer.clusterSize()
-                                + " nodes, this one for " + config.clusterSize() + " (expected: the same on all)");
+                return new FormationStep.Refused(peer.member().describe() + " has CLUSTER_SIZE=" + peer.clusterSize()
+                        + ", but this node has " + config.clusterSize() + " (expected: the same on all nodes)");
             }
         }
         for (PeerReport peer : peers.values()) {
@@ -184,7 +184,7 @@ public final class Formation {
                     return complete(agree(plan), peers);
                 } catch (IllegalArgumentException e) {
                     return new FormationStep.Refused(peer.member().describe()
-                            + " is in a formation that lists this node, but " + e.getMessage());
+                            + " is forming a cluster that includes this node, but " + e.getMessage());
                 }
             }
         }
@@ -196,12 +196,13 @@ public final class Formation {
             }
         }
         if (fresh.size() > config.clusterSize()) {
-            return new FormationStep.Waiting("more fresh nodes than CLUSTER_SIZE=" + config.clusterSize() + ": "
-                    + describe(fresh) + " (stop those that do not belong, or set CLUSTER_SIZE on all)");
+            return new FormationStep.Waiting("more new nodes than CLUSTER_SIZE=" + config.clusterSize() + ": "
+                    + describe(fresh) + " (stop the extra nodes, or change CLUSTER_SIZE on all nodes)");
         }
         if (fresh.size() == config.clusterSize()
                 && fresh.stream().allMatch(member -> member.kind() == NodeKind.WITNESS)) {
-            return new FormationStep.Waiting("a node with an engine: " + describe(fresh) + " are witnesses");
+            return new FormationStep.Waiting(
+                    "waiting for a node with an engine: " + describe(fresh) + " are witnesses");
         }
         AdoptionChoice choice = AdoptionChoice.of(
                 candidate(), peers.values().stream().filter(Formation::votes).toList());
@@ -234,11 +235,11 @@ public final class Formation {
             }
         }
         String why = local.former()
-                .map(former -> " (it was " + former.id() + ": " + former.reason() + ")")
+                .map(former -> " (formerly " + former.id() + ": " + former.reason() + ")")
                 .orElse("");
         return members.isEmpty()
-                ? new FormationStep.Waiting("a member of " + cluster.clusterName() + ", to come back as a new one" + why
-                        + around.problemText())
+                ? new FormationStep.Waiting("waiting for a member of " + cluster.clusterName()
+                        + ", to rejoin as a new node" + why + around.problemText())
                 : joining.join(members, false); // its engine is as it was
     }
 
@@ -246,7 +247,8 @@ public final class Formation {
     private FormationStep join(List<Member> members) {
         Optional<FoundEngine> held = engine.found();
         if (held.isEmpty()) {
-            return new FormationStep.Waiting("to know what its engine holds, before it joins " + describe(members));
+            return new FormationStep.Waiting(
+                    "waiting for the examination of its engine, before it joins " + describe(members));
         }
         return held.get().content().nothing()
                 ? joining.join(members, true)
@@ -279,16 +281,16 @@ public final class Formation {
             if (theirs == null) {
                 missing.add(member.describe());
             } else if (!theirs.clusterId().equals(plan.clusterId())) {
-                return new FormationStep.Waiting(
-                        member.describe() + " agreed to another formation, " + theirs.describe()
-                                + ", than this node, " + plan.describe()
-                                + " (empty the data directories of all nodes that have no data and start again)");
+                return new FormationStep.Waiting(member.describe() + " agreed to form " + theirs.describe()
+                        + ", but this node agreed to form " + plan.describe()
+                        + " (empty DATA_DIR on all nodes that have no data and start them again)");
             } else {
                 formedElsewhere |= peer != null && peer.formed();
             }
         }
         if (!missing.isEmpty() && !formedElsewhere) {
-            return new FormationStep.Waiting("agreement of " + String.join(", ", missing) + around.problemText());
+            return new FormationStep.Waiting(
+                    "waiting for the agreement of " + String.join(", ", missing) + around.problemText());
         }
         local.markFormed(plan);
         log.info("{} is a member of {}", own.id(), plan.describe());
@@ -309,13 +311,13 @@ public final class Formation {
         for (PeerReport peer : peers.values()) {
             Membership plan = peer.agreed();
             if (plan != null) {
-                return "the proposal of " + plan.describe() + around.problemText();
+                return "waiting for the proposal of " + plan.describe() + around.problemText();
             }
         }
         return fresh.size() < config.clusterSize()
-                ? fresh.size() + " of " + config.clusterSize() + " nodes in sight: " + describe(fresh)
+                ? fresh.size() + " of " + config.clusterSize() + " nodes reachable: " + describe(fresh)
                         + around.problemText()
-                : "the proposal of the lowest id of " + describe(fresh);
+                : "waiting for a proposal from the node with the lowest id among " + describe(fresh);
     }
 
     private static String describe(List<Member> members) {

@@ -63,7 +63,7 @@ final class Joining {
                 MemberDirectory.remember(store, result.members());
                 local.markJoined(result.formation());
                 log.info(
-                        "{} is taken in by {}; the members are at {}",
+                        "{} was admitted by {}; the members are at {}",
                         own.id(),
                         result.formation().clusterName(),
                         result.members().stream().map(Member::describe).toList());
@@ -72,9 +72,10 @@ final class Joining {
                 problems.add(member.describe() + ": " + Failures.cause(e).getMessage());
             } catch (IOException e) {
                 return new FormationStep.Refused(
-                        "the log of " + own.describe() + " cannot be begun: " + e.getMessage());
+                        "cannot create the Raft log of " + own.describe() + ": " + e.getMessage());
             }
         }
-        return new FormationStep.Waiting("to be taken in by a cluster that formed without this node; " + problems);
+        return new FormationStep.Waiting(
+                "waiting for admission to a cluster that formed without this node; " + problems);
     }
 }

@@ -66,8 +66,8 @@ final class PeerScan {
                             address,
                             new PeerException(
                                     PeerException.Reason.REFUSED,
-                                    "belongs to the cluster '" + report.clusterName() + "', this node to '"
-                                            + clusterName + "'"));
+                                    "belongs to the cluster '" + report.clusterName()
+                                            + "', but this node has CLUSTER_NAME '" + clusterName + "'"));
                 } else if (!report.member().id().equals(own.id())) {
                     reports.put(report.member().id(), report);
                 } else if (report.member().apiPort() != own.apiPort()) {
@@ -90,12 +90,12 @@ final class PeerScan {
         problems.put(address, text);
         boolean expected = problem instanceof PeerException peer && peer.reason() == PeerException.Reason.UNREACHABLE;
         if (!expected && reported.add(address + text)) {
-            log.warn("{} does not count the node at {}: {}", own.id(), address, text);
+            log.warn("{} ignores the node at {}: {}", own.id(), address, text);
         }
     }
 
     /** Why some did not count, to be appended to a reason; empty when all did. */
     String problemText() {
-        return problems.isEmpty() ? "" : "; no help from " + problems;
+        return problems.isEmpty() ? "" : "; unusable peers: " + problems;
     }
 }

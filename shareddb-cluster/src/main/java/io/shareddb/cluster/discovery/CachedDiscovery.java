@@ -1,6 +1,7 @@
 package io.shareddb.cluster.discovery;
 
 import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.replication.failure.FailureText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
@@ -49,12 +50,12 @@ public final class CachedDiscovery implements Discovery {
         try {
             Set<PeerAddress> found = directory.ask();
             if (!found.equals(known)) {
-                log.info("{} names {}", directory.describe(), found);
+                log.info("{} resolves to {}", directory.describe(), found);
             }
             known = Set.copyOf(found);
             problem = "";
         } catch (IOException e) {
-            note(String.valueOf(e));
+            note(FailureText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -65,7 +66,7 @@ public final class CachedDiscovery implements Discovery {
 
     private synchronized void note(String now) {
         if (!now.equals(problem)) {
-            log.warn("{} does not answer, its last answer counts ({}): {}", directory.describe(), known, now);
+            log.warn("cannot resolve {}, using the last result ({}): {}", directory.describe(), known, now);
             problem = now;
         }
     }

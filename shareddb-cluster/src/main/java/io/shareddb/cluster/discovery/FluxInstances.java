@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.replication.failure.FailureText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,14 +68,14 @@ public final class FluxInstances implements AutoCloseable {
         try {
             Set<InetAddress> found = read(fetch());
             if (!found.equals(known)) {
-                log.info("{} names {} instances: {}", location, found.size(), found);
+                log.info("{} lists {} instances: {}", location, found.size(), found);
             }
             known = Set.copyOf(found);
             problem = null;
         } catch (IOException | RuntimeException e) {
-            String now = e.toString();
+            String now = FailureText.of(e);
             if (!now.equals(problem)) {
-                log.warn("no instances from {}: {}; known before: {}", location, now, known);
+                log.warn("cannot get the instances from {}: {}; last known: {}", location, now, known);
             }
             problem = now;
         }

@@ -31,7 +31,7 @@ public final class FileStateStore implements StateStore {
         try {
             DurableFiles.createDirectories(directory);
         } catch (IOException e) {
-            throw new StateException("data directory " + directory + ": cannot be made", e);
+            throw new StateException("data directory " + directory + ": cannot be created", e);
         }
     }
 

@@ -131,7 +131,7 @@ public final class LocalNode {
         boolean same = cluster.isPresent()
                 && (marker == null || marker.equals(cluster.get().membership().clusterId()));
         if (wasMember && !same) {
-            throw new StateException(store.describe(CLUSTER) + " is missing or of another cluster, but node "
+            throw new StateException(store.describe(CLUSTER) + " is missing or belongs to another cluster, but node "
                     + document.id() + " was a member of " + (marker == null ? "one" : marker)
                     + " (restore the data directory, or empty it so that it starts as a new node)");
         }
@@ -214,7 +214,8 @@ public final class LocalNode {
 
     private void save(NodeDocument next) {
         if (!document.id().equals(id)) {
-            throw new StateException(id + " was given up: this node is " + document.id() + " from its next start on");
+            throw new StateException(
+                    id + " was retired: this node has the id " + document.id() + " after its next start");
         }
         store.write(NODE, json(next));
         document = next;
@@ -347,7 +348,7 @@ public final class LocalNode {
         try {
             return ClusterJson.mapper().readValue(json, type);
         } catch (JsonProcessingException e) {
-            throw new StateException(store.describe(name) + ": not what this version writes (restore the file)", e);
+            throw new StateException(store.describe(name) + ": unsupported format (restore the file)", e);
         }
     }
 }

@@ -48,7 +48,7 @@ public final class MemberDirectory {
             try {
                 return ClusterJson.mapper().readValue(json, Document.class).members();
             } catch (JsonProcessingException e) {
-                throw new StateException(store.describe(MEMBERS) + ": not what this version writes (delete it)", e);
+                throw new StateException(store.describe(MEMBERS) + ": unsupported format (delete the file)", e);
             }
         });
     }

@@ -32,7 +32,7 @@ public record Membership(
         Set<NodeId> ids = new HashSet<>();
         for (Member member : members) {
             if (!ids.add(member.id())) {
-                throw new IllegalArgumentException("members: " + member.id() + " is there twice");
+                throw new IllegalArgumentException("members: " + member.id() + " is listed twice");
             }
         }
         if (clusterId.isBlank() || members.isEmpty()) {
@@ -78,7 +78,7 @@ public record Membership(
     public String describe() {
         return clusterName + " (" + clusterId + ": "
                 + String.join(", ", members.stream().map(Member::describe).toList())
-                + (adopted == null ? "" : "; begins with the database of " + adopted)
+                + (adopted == null ? "" : "; starts with the database of " + adopted)
                 + ")";
     }
 }

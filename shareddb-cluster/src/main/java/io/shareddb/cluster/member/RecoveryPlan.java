@@ -34,7 +34,7 @@ public record RecoveryPlan(
             try {
                 return ClusterJson.mapper().readValue(json, RecoveryPlan.class);
             } catch (JsonProcessingException e) {
-                throw new StateException(store.describe(NAME) + ": not what this version writes (restore the file)", e);
+                throw new StateException(store.describe(NAME) + ": unsupported format (restore the file)", e);
             }
         });
     }
@@ -61,8 +61,9 @@ public record RecoveryPlan(
     static void checkFinished(StateStore store) {
         Optional<RecoveryPlan> unfinished = read(store).filter(plan -> !plan.done());
         if (unfinished.isPresent()) {
-            throw new StateException(store.describe(NAME) + ": a recovery of "
-                    + unfinished.get().at() + " was not finished (run ./shareddb recover on this directory again)");
+            throw new StateException(store.describe(NAME) + ": the recovery started at "
+                    + unfinished.get().at()
+                    + " was not finished (run 'shareddb cluster recover' on this directory again)");
         }
     }
 }

@@ -137,7 +137,7 @@ public final class MembershipManager {
                     + "', not '" + request.clusterName() + "' (see CLUSTER_NAME)"));
         }
         if (now.isEmpty()) {
-            return CompletableFuture.failedFuture(refused(own.describe() + " does not lead"));
+            return CompletableFuture.failedFuture(refused(own.describe() + " is not the leader"));
         }
         if (now.get().committedMembers().has(joining.id())) {
             directory.update(joining);
@@ -146,11 +146,11 @@ public final class MembershipManager {
         return client.report(joining.api())
                 .handle((report, failure) -> {
                     if (failure != null || !report.member().id().equals(joining.id())) {
-                        throw refused("it does not answer at " + joining.api() + ", where it says that it is: "
-                                + (failure == null
-                                        ? "somebody else does"
-                                        : Failures.cause(failure).getMessage())
-                                + " (see ADVERTISE_HOST)");
+                        String cause = failure == null
+                                ? "another node answers there"
+                                : Failures.cause(failure).getMessage();
+                        throw refused("the node does not answer at its advertised address " + joining.api() + ": "
+                                + cause + " (check ADVERTISE_HOST and ADVERTISE_CLUSTER_PORT)");
                     }
                     checkEngine(report.found());
                     return report;
@@ -194,7 +194,7 @@ public final class MembershipManager {
                                 formation,
                                 members,
                                 JoinResult.Start.of(start.orElseThrow(
-                                        () -> refused("the log has lost its first entries, but has no marker")))));
+                                        () -> refused("the Raft log has lost its first entries, but has no marker")))));
     }
 
     /** Of all files but the newest, which has room that is not used. */
@@ -214,9 +214,9 @@ public final class MembershipManager {
             if (former.api().equals(joining.api()) && !former.id().equals(joining.id()) && members.has(former.id())) {
                 if (peer.reachable()) {
                     return CompletableFuture.failedFuture(
-                            refused(former.describe() + " was there a moment ago; it is asked again"));
+                            refused(former.describe() + " was reachable a moment ago and is being checked again"));
                 }
-                log.info("{} takes the place of {}, which is removed", joining.describe(), former.id());
+                log.info("{} replaces {}, which is removed", joining.describe(), former.id());
                 return change(Kind.REMOVE, former.id()).thenAccept(done -> {});
             }
         }
@@ -236,19 +236,19 @@ public final class MembershipManager {
     private CompletionStage<Members> remove(NodeId node, boolean force, boolean forGood) {
         Optional<LogState> now = leading();
         if (now.isEmpty()) {
-            return CompletableFuture.failedFuture(refused(own.describe() + " does not lead"));
+            return CompletableFuture.failedFuture(refused(own.describe() + " is not the leader"));
         }
         Members members = now.get().committedMembers();
         if (!members.has(node)) {
             return CompletableFuture.completedFuture(members);
         }
         if (node.equals(own.id())) {
-            return CompletableFuture.failedFuture(refused(node + " leads: another node has to lead first"));
+            return CompletableFuture.failedFuture(
+                    refused(node + " is the leader: run 'shareddb cluster switchover' first"));
         }
         if (members.votes(node) && !force && !enoughWithout(now.get(), node)) {
-            return CompletableFuture.failedFuture(refused("without " + node + " only "
-                    + living(now.get(), node) + " of " + (members.voters().size() - 1)
-                    + " voters live (expected: more than half)"));
+            return CompletableFuture.failedFuture(refused("without " + node + " only " + living(now.get(), node)
+                    + " of " + (members.voters().size() - 1) + " voters are reachable (expected: more than half)"));
         }
         Optional<String> tooFew = forGood && !force ? tooFewEngines(node) : Optional.empty();
         if (tooFew.isPresent()) {
@@ -272,10 +272,10 @@ public final class MembershipManager {
             long living = living(now.get(), node);
             if (left < settings.size() - 1 && (left < 2 || living < left)) {
                 return CompletableFuture.failedFuture(refused("without " + node + " only " + left
-                        + " voters are left, of which " + living + " live (expected: at least " + (settings.size() - 1)
-                        + ", or two that all live; others have to vote first)"));
+                        + " voters are left, of which " + living + " are reachable (expected: at least "
+                        + (settings.size() - 1) + ", or two that are both reachable; add voters first)"));
             }
-            log.warn("{} is to be replaced: {}", node, why);
+            log.warn("{} will be replaced: {}", node, why);
         }
         return remove(node, false, false);
     }
@@ -317,7 +317,7 @@ public final class MembershipManager {
         int whole = engines - lacking.size();
         return counts && whole * 2 <= engines
                 ? Optional.of("without " + node + " only " + whole + " of " + engines + " engines "
-                        + (whole == 1 ? "is" : "are") + " known to have everything (expected: more than half; wait for "
+                        + (whole == 1 ? "is" : "are") + " known to be up to date (expected: more than half; wait for "
                         + String.join(", ", lacking) + ", or use force)")
                 : Optional.empty();
     }
@@ -338,7 +338,7 @@ public final class MembershipManager {
     private CompletionStage<Members> change(Kind kind, NodeId node) {
         Optional<LogState> now = leading();
         if (now.isEmpty()) {
-            return CompletableFuture.failedFuture(refused(own.describe() + " does not lead"));
+            return CompletableFuture.failedFuture(refused(own.describe() + " is not the leader"));
         }
         return replicated
                 .change(new MemberChange(
@@ -378,7 +378,7 @@ public final class MembershipManager {
             changing.set(false);
             if (failure != null) {
                 log.info(
-                        "{} {} is tried again: {}",
+                        "{} {} will be retried: {}",
                         due.kind(),
                         due.node(),
                         Failures.cause(failure).getMessage());
@@ -403,7 +403,7 @@ public final class MembershipManager {
             }
             if (members.votes(id) && isLost(peer, now)) {
                 log.warn(
-                        "{} has been silent for {}s and is removed",
+                        "{} has been unreachable for {}s and is being removed",
                         peer.member().describe(),
                         peer.age().toSeconds());
                 return new MemberChange(Kind.REMOVE, id, members.index());
@@ -435,11 +435,12 @@ public final class MembershipManager {
         Membership agreed = report.agreed();
         if (agreed != null && agreed.replaces().contains(formation.clusterId())) {
             log.error(
-                    "{} says that its cluster, {}, goes on for this one without this node",
+                    "{} reports that this cluster was recovered as {} without this node",
                     report.member().describe(),
                     agreed.clusterId());
-            removed.accept("was left behind: after the loss of a majority the cluster was recovered without it, says "
-                    + report.member().describe() + ", so what it holds may differ");
+            removed.accept("was left behind: " + report.member().describe()
+                    + " reports that the cluster was recovered without this node after a quorum loss, so"
+                    + " the data on this node may differ");
             return;
         }
         Members theirs = report.log();
@@ -454,7 +455,7 @@ public final class MembershipManager {
                 && mine.has(own.id())
                 && !theirs.has(own.id())) {
             log.warn(
-                    "{} says that this node was removed: members {}",
+                    "{} reports that this node was removed: members {}",
                     report.member().describe(),
                     theirs.all());
             removed.accept("was removed from the cluster");

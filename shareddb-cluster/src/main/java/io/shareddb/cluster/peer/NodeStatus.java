@@ -42,7 +42,7 @@ public record NodeStatus(
     public static final String INITIALIZING = "the initial data is being loaded";
 
     /** Stands in the leader's reason while a restore changes definitions, or is not completed yet. */
-    public static final String RESTORING = "a restore refuses writes";
+    public static final String RESTORING = "writes are refused during a restore";
 
     /**
      * A node without an engine, or one whose engine has not started; what it has of the history is all that it knows.

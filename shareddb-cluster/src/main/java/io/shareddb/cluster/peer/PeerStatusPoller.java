@@ -5,6 +5,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.listener = listener;
         long now = nanoTime.getAsLong();
-        directory.others(own).forEach(member -> known.put(member.id(), new Known(null, now, false, "not asked yet")));
+        directory.others(own).forEach(member -> known.put(member.id(), new Known(null, now, false, "not polled yet")));
     }
 
     /** Asks every {@code period} on {@code executor}, which stays the caller's. */
@@ -75,7 +76,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         try {
             poll();
         } catch (RuntimeException e) {
-            log.warn("cannot ask the other members: {}", e.toString());
+            log.warn("cannot poll the other members: {}", FailureText.of(e));
         }
     }
 
@@ -85,7 +86,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         boolean missing = false;
         for (Member member : directory.others(own)) {
             synchronized (this) {
-                known.putIfAbsent(member.id(), new Known(null, nanoTime.getAsLong(), false, "not asked yet"));
+                known.putIfAbsent(member.id(), new Known(null, nanoTime.getAsLong(), false, "not polled yet"));
             }
             addresses.add(member.api());
             missing |= !reachable(member.id());
@@ -118,7 +119,7 @@ public final class PeerStatusPoller implements AutoCloseable {
     private void onReport(PeerAddress address, PeerReport report) {
         Membership agreed = report.agreed();
         NodeId id = report.member().id();
-        lost(address, id, "somebody else answers there: " + id);
+        lost(address, id, "another node answers at that address: " + id);
         if (agreed != null && agreed.replaces().contains(directory.clusterId())) {
             listener.accept(report);
             return;
@@ -141,7 +142,7 @@ public final class PeerStatusPoller implements AutoCloseable {
             back = before != null && !before.reachable();
         }
         if (back) {
-            log.info("{} answers", report.member().describe());
+            log.info("{} is reachable", report.member().describe());
         }
     }
 
@@ -155,7 +156,7 @@ public final class PeerStatusPoller implements AutoCloseable {
             client.announce(address, mine.get()).whenComplete((done, failure) -> {
                 if (failure == null) {
                     log.info(
-                            "{} was told where this node is: {}",
+                            "{} was notified of this node's address: {}",
                             report.member().describe(),
                             mine.get());
                 }
@@ -184,7 +185,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                 lost = before != null && before.reachable();
             }
             if (lost) {
-                log.warn("{} does not answer: {}", member.describe(), problem);
+                log.warn("{} is unreachable: {}", member.describe(), problem);
             }
         }
     }

@@ -48,12 +48,12 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
         for (Survivor survivor : survivors) {
             if (!survivor.membership().clusterId().equals(first.membership().clusterId())) {
                 throw new RecoveryException(survivor.place() + " belongs to the cluster "
-                        + survivor.membership().clusterId() + ", " + first.place() + " to "
+                        + survivor.membership().clusterId() + ", but " + first.place() + " belongs to "
                         + first.membership().clusterId() + " (expected: nodes of one cluster)");
             }
             if (!ids.add(survivor.id())) {
                 throw new RecoveryException(survivor.place() + " is another copy of " + survivor.id()
-                        + " (expected: the newest copy of each node alone)");
+                        + " (expected: only the newest copy of each node)");
             }
         }
         Survivor chosen = chosen(survivors);
@@ -71,8 +71,8 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
                 .count();
         if (present * 2 > members.voters().size()) {
             throw new RecoveryException(present + " of the " + members.voters().size() + " voters " + members.voters()
-                    + " are here or answer, which is a majority: nothing has to be recovered (start them all; remove"
-                    + " the lost ones with ./shareddb remove)");
+                    + " are present or reachable, which is a quorum: no recovery is needed (start them"
+                    + " all, then remove the lost nodes with 'shareddb node remove')");
         }
         if (voters.isEmpty()) {
             voters = List.of(chosen.id()); // a replica is all that is left
@@ -80,7 +80,7 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
         for (Survivor survivor : survivors) {
             if (!voters.contains(survivor.id())) {
                 throw new RecoveryException(survivor.place() + ": " + survivor.id()
-                        + " did not vote (leave it out; afterwards empty its directory and start it)");
+                        + " was not a voter (leave it out; after the recovery, empty its directory and start it)");
             }
         }
         long term = survivors.stream().mapToLong(Survivor::term).max().orElseThrow() + 1;
@@ -94,8 +94,8 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
         List<NodeId> given = survivors.stream().map(Survivor::id).sorted().toList();
         if (!given.equals(begun.voters())) {
             throw new RecoveryException(
-                    "a recovery of " + begun.at() + " was not finished; it is about the directories of "
-                            + begun.voters() + ", these are of " + given + " (expected: the same)");
+                    "the recovery started at " + begun.at() + " was not finished; it used the directories of "
+                            + begun.voters() + ", but these belong to " + given + " (expected: the same directories)");
         }
         return new Recovery(survivors, begun, true);
     }

@@ -55,9 +55,9 @@ public final class Survivor implements AutoCloseable {
             Collection<? extends EngineFamily> families)
             throws IOException {
         Membership membership = LocalNode.lastMembership(store)
-                .orElseThrow(
-                        () -> new RecoveryException(place + " is not the directory of a node that was a member of a"
-                                + " cluster, or of one that was removed from it"));
+                .orElseThrow(() -> new RecoveryException(
+                        place + " is not the directory of a cluster member: the node never joined a cluster, or was"
+                                + " removed from it"));
         try {
             StoppedLog log = StoppedLog.open(logDirectory);
             try {
@@ -69,7 +69,7 @@ public final class Survivor implements AutoCloseable {
                 throw e;
             }
         } catch (LogCorruptException e) {
-            throw new RecoveryException(place + ": its log cannot be used: " + e.getMessage());
+            throw new RecoveryException(place + ": its Raft log cannot be used: " + e.getMessage());
         }
     }
 
@@ -123,10 +123,10 @@ public final class Survivor implements AutoCloseable {
                 known().stream().anyMatch(member -> member.id().equals(id()) && member.kind() == NodeKind.WITNESS);
         Optional<String> engine = witness
                 ? Optional.of("it is a witness, without an engine")
-                : PendingRebuild.of(store).map(reason -> "its engine is to be rebuilt (" + reason + ")");
+                : PendingRebuild.of(store).map(reason -> "its engine must be reseeded (" + reason + ")");
         boolean whole = log.firstIndex() <= 1 && membership.adopted() == null;
         return engine.filter(what -> !whole)
-                .map(what -> what + ", and its log does not hold everything from the first transaction on");
+                .map(what -> what + ", and its Raft log does not start at the first transaction");
     }
 
     /** What it was in the middle of. */

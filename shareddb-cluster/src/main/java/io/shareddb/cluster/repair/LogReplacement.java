@@ -48,7 +48,7 @@ public final class LogReplacement {
     private final AtomicBoolean asking = new AtomicBoolean();
     private final AtomicBoolean over = new AtomicBoolean();
     private volatile Optional<String> wanted;
-    private volatile String waits = "a leader is looked for";
+    private volatile String waits = "looking for the leader";
 
     /**
      * Goes on with what was wanted before.
@@ -76,7 +76,7 @@ public final class LogReplacement {
         if (wanted.isPresent()) {
             return;
         }
-        log.warn("{} is to be replaced by a new member on this node: {}", local.id(), reason);
+        log.warn("{} will rejoin the cluster under a new id: {}", local.id(), reason);
         wanted = Optional.of(reason);
         remember(reason);
     }
@@ -98,7 +98,7 @@ public final class LogReplacement {
 
     /** What is done about the log, for people; empty when there is nothing to do. */
     public Optional<String> status() {
-        return wanted.map(reason -> "its log begins anew under another id, because " + reason + ": " + waits);
+        return wanted.map(reason -> "rejoining with a new id and an empty Raft log, because " + reason + ": " + waits);
     }
 
     /** Does the next step; now and then, on one thread. */
@@ -111,9 +111,7 @@ public final class LogReplacement {
         Optional<PeerStatus> leader =
                 peers.get().stream().filter(LogReplacement::leads).findFirst();
         if (leader.isEmpty()) {
-            wait(
-                    "waits for a leader, which the other nodes can have without this one if more than half of them are well;"
-                            + " none is in sight");
+            wait("waiting for a leader; none is reachable, and the other nodes need a quorum to elect one");
             return;
         }
         if (!asking.compareAndSet(false, true)) {
@@ -126,7 +124,7 @@ public final class LogReplacement {
                     if (failure == null) {
                         removed();
                     } else {
-                        wait(leader.get().member().name() + " does not remove it yet: "
+                        wait(leader.get().member().name() + " has not removed the old id yet: "
                                 + Failures.cause(failure).getMessage());
                     }
                 });
@@ -152,7 +150,7 @@ public final class LogReplacement {
         try {
             NodeId next = local.beginAnew();
             replaced.accept(new LogReplacedException(
-                    local.id() + " is removed and comes back as " + next + ": " + wanted.orElse("")));
+                    local.id() + " was removed and rejoins as " + next + ": " + wanted.orElse("")));
         } catch (StateException e) {
             over.set(false); // its disk fails: tried again
             wait(String.valueOf(e.getMessage()));

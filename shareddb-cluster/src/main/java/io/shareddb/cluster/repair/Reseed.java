@@ -4,6 +4,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.CopyForm;
 import io.shareddb.replication.snapshot.FileCopies;
@@ -69,38 +70,38 @@ public final class Reseed {
         List<Member> donors = DonorChoice.candidates(peers.get(), seq);
         if (donors.isEmpty()) {
             throw new ReseedException(
-                    "no other node can give a copy now (needs one that is FOLLOWING or LEADING and has applied seq "
-                            + seq + ")");
+                    "no other node can provide a copy now (expected: a node that is FOLLOWING or LEADING"
+                            + " and has applied seq " + seq + ")");
         }
         Optional<FileCopies> files = target.files();
         if (files.isPresent()) {
             Optional<EnginePosition> position = receiveFiles(files.get(), seq, progress);
             if (position.isPresent()) {
-                progress.accept("starts the engine on its copy");
+                progress.accept("starting the engine on the copy");
                 target.replaceFiles();
                 return position.get();
             }
         }
         List<String> refusals = new ArrayList<>();
         for (Member donor : donors) {
-            progress.accept("asks " + donor.name() + " for a copy");
+            progress.accept("requesting a copy from " + donor.name());
             try (InputStream in = fetcher.open(donor, CopyForm.ROWS)) {
                 remember(in);
                 return load(donor, in, target, progress);
             } catch (IOException e) {
-                log.warn("no copy from {}: {}", donor.describe(), e.toString());
+                log.warn("cannot get a copy from {}: {}", donor.describe(), FailureText.of(e));
                 refusals.add(donor.describe() + ": " + e.getMessage());
             } finally {
                 forget();
             }
         }
-        throw new ReseedException("no other node gave a whole copy: " + String.join("; ", refusals));
+        throw new ReseedException("no other node provided a complete copy: " + String.join("; ", refusals));
     }
 
     /** @return empty if nobody gave files that fit */
     private Optional<EnginePosition> receiveFiles(FileCopies files, long seq, Consumer<String> progress) {
         for (Member donor : DonorChoice.followers(peers.get(), seq)) {
-            progress.accept("asks " + donor.name() + " for a copy of its files");
+            progress.accept("requesting a file copy from " + donor.name());
             long started = System.nanoTime();
             try (InputStream in = fetcher.open(donor, CopyForm.FILES)) {
                 remember(in);
@@ -108,7 +109,7 @@ public final class Reseed {
                 tellLoaded(donor, CopyForm.FILES, position, started);
                 return Optional.of(position);
             } catch (IOException | EngineException e) {
-                log.info("no files from {}: {}", donor.describe(), e.getMessage());
+                log.info("cannot get a file copy from {}: {}", donor.describe(), e.getMessage());
             } finally {
                 forget();
             }
@@ -161,7 +162,7 @@ public final class Reseed {
 
     private synchronized void remember(InputStream in) throws IOException {
         if (cancelled) {
-            throw new IOException("given up");
+            throw new IOException("aborted");
         }
         open = in;
     }

@@ -44,11 +44,11 @@ final class Adoption {
             return Optional.empty();
         }
         if (waits()) {
-            return Optional.of(new Verdict.Wait("the database of " + adopted.orElseThrow()
-                    + " is adopted: waits until that node leads, then gets a copy"));
+            return Optional.of(new Verdict.Wait("the cluster adopts the database of " + adopted.orElseThrow()
+                    + ": waiting for that node to become the leader and provide a copy"));
         }
         if (!settled) {
-            return Optional.of(new Verdict.Wait("its database is adopted: waits for a majority of the nodes"));
+            return Optional.of(new Verdict.Wait("the cluster adopts this node's database: waiting for a quorum"));
         }
         // What an account with all privileges wrote after the engine was taken belongs to its content.
         return Optional.of(new Verdict.Follow(state.originated()

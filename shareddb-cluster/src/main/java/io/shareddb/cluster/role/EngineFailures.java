@@ -69,11 +69,11 @@ final class EngineFailures {
     /** Why the data are taken for broken; empty while they are not. */
     Optional<String> verdict() {
         if (failedStarts >= FAILED_STARTS) {
-            return Optional.of("the engine does not start on its data, tried " + failedStarts + " times: " + last);
+            return Optional.of("the engine failed to start on its data " + failedStarts + " times: " + last);
         }
         return shortLives >= SHORT_LIVES || shortLivesWithClients >= LIVES_WITH_CLIENTS
-                ? Optional.of("the engine ended " + (shortLives + shortLivesWithClients) + " times in a row within "
-                        + SHORT_LIFE.toSeconds() + "s of its start: " + last)
+                ? Optional.of("the engine exited " + (shortLives + shortLivesWithClients) + " times in a row within "
+                        + SHORT_LIFE.toSeconds() + "s of starting: " + last)
                 : Optional.empty();
     }
 }

@@ -75,7 +75,7 @@ final class EngineRunner {
     Engine engine() {
         Engine running = engine;
         if (running == null || condition != Condition.READY) {
-            throw new EngineException("the engine does not run");
+            throw new EngineException("the engine is not running");
         }
         return running;
     }
@@ -187,7 +187,7 @@ final class EngineRunner {
             if (process.hasRoom()) {
                 engineFailures.doesNotStart(failure);
             }
-            trouble = "the engine does not start: " + (failure == null ? "no reason given" : failure.getMessage());
+            trouble = "the engine failed to start: " + (failure == null ? "no reason given" : failure.getMessage());
             backOff.failed();
             log.warn("{} (failures={})", trouble, backOff.failures(), ReseedException.unlessExpected(failure));
             return;
@@ -210,7 +210,7 @@ final class EngineRunner {
         endings++;
         condition = Condition.DOWN;
         engine = null;
-        String how = "the engine ended" + (code == null ? "" : " with " + code);
+        String how = "the engine exited" + (code == null ? "" : " with " + code);
         trouble = how;
         backOff.failed();
         if (process.hasRoom()) {
@@ -219,7 +219,7 @@ final class EngineRunner {
                 wake.run();
             });
         }
-        log.warn("{}; it is started again", trouble);
+        log.warn("{}; restarting it", trouble);
         wake.run();
     }
 

@@ -171,7 +171,7 @@ final class EngineWatch {
         }
         idleLooks++;
         if (state.followError().isPresent() || idleLooks >= MISSED_LOOKS) {
-            stopped = state.followError().orElse("it does not run");
+            stopped = state.followError().orElse("it is not running");
             wake.run();
         }
     }

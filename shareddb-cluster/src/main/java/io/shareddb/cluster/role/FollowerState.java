@@ -7,6 +7,7 @@ import io.shareddb.replication.archive.TransactionRecord;
 import io.shareddb.replication.archive.TransactionSummary;
 import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineState;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.gtid.EnginePosition;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,9 @@ import org.slf4j.LoggerFactory;
 final class FollowerState {
     private static final Logger log = LoggerFactory.getLogger(FollowerState.class);
 
-    private static final String REMEDY = ". The node rebuilds itself; keep the leader running until it follows again,"
-            + " and do not repeat that statement";
+    private static final String REMEDY =
+            ". The node reseeds itself; keep the leader running until this node follows again,"
+                    + " and do not repeat that statement";
 
     private final RoleContext role;
     private final RolePlan plan;
@@ -109,7 +111,8 @@ final class FollowerState {
 
     String stall() {
         return "the applier has not finished transaction " + (watch.progress().seq() + 1) + " within "
-                + EngineWatch.STALL.toSeconds() + " s: it is long, or a session on this engine holds a lock";
+                + EngineWatch.STALL.toSeconds()
+                + " s: the transaction is large, or a session on this engine holds a lock";
     }
 
     /** That, in words. */
@@ -145,15 +148,16 @@ final class FollowerState {
         long committed = role.parts().archive().committed().seq();
         pace.look(role.thread().nanoTime(), committed, applied).ifPresent(parallel -> {
             log.info(
-                    "{} applies {}: seq={} committed={}",
+                    "{} applies transactions {}: seq={} committed={}",
                     role.parts().own(),
-                    parallel ? "in parallel" : "one by one",
+                    parallel ? "in parallel" : "serially",
                     applied,
                     committed);
             try {
                 role.runner().engine().applyInParallel(parallel);
             } catch (RuntimeException e) { // it is seen to have stopped, and follows again
-                log.warn("{}: the applier cannot be changed: {}", role.parts().own(), e.toString());
+                log.warn(
+                        "{}: cannot change the applier's mode: {}", role.parts().own(), FailureText.of(e));
             }
             watch.restarted();
         });
@@ -184,7 +188,7 @@ final class FollowerState {
             return compare(now);
         } catch (RuntimeException e) {
             checks.failed();
-            String problem = "the engine cannot follow: " + e.getMessage();
+            String problem = "the engine cannot follow the leader: " + e.getMessage();
             role.trouble().is(problem);
             log.warn("{}: {} (failures={})", role.parts().own(), problem, checks.failures(), e);
             rebuild.requestIfDiverged(e);
@@ -247,7 +251,7 @@ final class FollowerState {
             return false;
         }
         if (crashes.isAnother(seq, role.runner().endings())) {
-            String reason = "the engine ended " + (crashes.times() == 1 ? "once" : crashes.times() + " times")
+            String reason = "the engine exited " + (crashes.times() == 1 ? "once" : crashes.times() + " times")
                     + " before it had applied " + describe(archive, seq);
             log.warn("{}: {}", role.parts().own(), reason);
             role.trouble().is(reason);
@@ -274,15 +278,18 @@ final class FollowerState {
 
     private boolean goAhead(Verdict.Ahead beyond, EngineState state) {
         if (aheadInVain >= role.settings().patience()) { // it does not go on where the log ends, or nobody can read it
-            rebuild.request(beyond.what() + " and cannot be added to it");
+            rebuild.request(beyond.what() + " and cannot be appended to it");
             return true;
         }
         state.originated().ifPresent(last -> plan.ahead(last.text()));
         compared = true;
         ahead = true;
         checks.succeeded();
-        role.trouble().is(beyond.what() + ": this node led last, and adds it");
-        log.warn("{}: {}, and is added, for this node led last", role.parts().own(), beyond.what());
+        role.trouble().is(beyond.what() + ": this node was the last leader and is appending it");
+        log.warn(
+                "{}: {}; appending it, because this node was the last leader",
+                role.parts().own(),
+                beyond.what());
         return true;
     }
 
@@ -295,7 +302,7 @@ final class FollowerState {
     void again() {
         String why = watch.stopped();
         if (watch.errant()) { // its commit waits for ever and keeps its locks; a restart rolls it back
-            log.warn("{}: {}, so the engine is restarted", role.parts().own(), why);
+            log.warn("{}: {}; restarting the engine", role.parts().own(), why);
             compared = false;
             watch.follows();
             role.runner().kill();
@@ -318,9 +325,9 @@ final class FollowerState {
             role.runner().engine().stopFollowing();
         } catch (RuntimeException e) {
             log.warn(
-                    "{}: the applier cannot be stopped, the engine is killed: {}",
+                    "{}: cannot stop the applier; killing the engine: {}",
                     role.parts().own(),
-                    e.toString());
+                    FailureText.of(e));
             role.runner().kill();
         }
     }

@@ -82,7 +82,7 @@ final class LeaderChoice {
         Optional<EngineVersion> oldest = oldest(own, log, peers);
         return engine.map(info -> EngineVersion.in(info.version()))
                 .filter(version -> newer(Optional.of(version), oldest))
-                .map(version -> "the engine is of a newer series, " + version + ", than another node's, "
+                .map(version -> "the engine series " + version + " is newer than another node's, "
                         + oldest.map(EngineVersion::toString).orElse(""));
     }
 

@@ -2,6 +2,7 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.log.LogState;
 import java.time.Duration;
 import java.util.Optional;
@@ -149,7 +150,7 @@ final class LeaderState {
         sync.restart();
         leadingSinceNanos = role.thread().nanoTime();
         log.info(
-                "{} leads: epoch={} seq={} after={}ms",
+                "{} is the leader: epoch={} seq={} after={}ms",
                 role.parts().own(),
                 current.term(),
                 role.parts().archive().committed().seq(),
@@ -165,19 +166,19 @@ final class LeaderState {
         }
         Throwable fatal = now.fatal();
         if (fatal != null) {
-            return "the log failed: " + fatal.getMessage();
+            return "the Raft log failed: " + fatal.getMessage();
         }
         if (now.leadingTerm() != current.term()) {
             return "leadership of term " + current.term() + " was lost";
         }
         if (!following.compared()) {
             return role.runner().trouble().isEmpty()
-                    ? "the engine ended"
+                    ? "the engine exited"
                     : role.runner().trouble();
         }
         Throwable captureLost = current.captureLost();
         if (captureLost != null) {
-            return "the capture ended: " + captureLost.getMessage();
+            return "the binlog capture ended: " + captureLost.getMessage();
         }
         if (following.silent() && !handOver.candidates().isEmpty()) {
             return following.silence();
@@ -226,7 +227,7 @@ final class LeaderState {
         role.trouble().is(reason);
         handOver.over(now, reason);
         role.publish().run();
-        log.info("{} does not lead any more: term={} {}", role.parts().own(), former.term(), reason);
+        log.info("{} is no longer the leader: term={} {}", role.parts().own(), former.term(), reason);
         rebuild.requestIfDiverged(former.captureLost());
         if (now.leadingTerm() == former.term()) {
             following.aheadInVain();
@@ -258,7 +259,7 @@ final class LeaderState {
             Engine engine = role.runner().engine();
             if (former.opened() && !engine.closeForWrites(role.settings().close())) {
                 log.info(
-                        "{}: commits are stuck in the engine, it is killed and cuts them off",
+                        "{}: commits are stuck in the engine; killing the engine to discard them",
                         role.parts().own());
                 return false;
             }
@@ -266,9 +267,9 @@ final class LeaderState {
             return true;
         } catch (EngineException e) {
             log.warn(
-                    "{}: the engine does not become read-only, it is killed: {}",
+                    "{}: the engine did not become read-only; killing it: {}",
                     role.parts().own(),
-                    e.toString());
+                    FailureText.of(e));
             return false;
         }
     }

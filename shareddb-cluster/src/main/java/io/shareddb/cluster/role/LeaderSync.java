@@ -5,6 +5,7 @@ import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.replication.engine.Engine;
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.log.LogState;
 import io.shareddb.replication.log.NodeId;
 import java.time.Duration;
@@ -78,7 +79,7 @@ final class LeaderSync {
                 engine.syncCommits(false);
             }
         } catch (EngineException e) {
-            log.warn("cannot change whether the engine syncs each commit: {}", e.toString());
+            log.warn("cannot change whether the engine syncs each commit: {}", FailureText.of(e));
         }
     }
 
@@ -126,10 +127,7 @@ final class LeaderSync {
         try {
             makeUp();
         } catch (RuntimeException e) {
-            log.warn(
-                    "{}: the engine's files could not be synced; should the machine lose power now, it is rebuilt",
-                    parts.own(),
-                    e);
+            log.warn("{}: cannot sync the engine's files; a power loss now would require a reseed", parts.own(), e);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -157,7 +158,7 @@ final class LeadershipTransfer {
     /** Why this node should not begin to lead, and somebody else could. */
     Optional<String> yields(RoleInputs.Snapshot now) {
         if (now.draining() && !candidates().isEmpty()) {
-            return Optional.of("is drained");
+            return Optional.of("the node is drained");
         }
         return LeaderChoice.tooNew(
                 runner.info(), parts.own(), parts.log().state(), parts.peers().get());
@@ -226,7 +227,7 @@ final class LeadershipTransfer {
             return;
         }
         NodeId to = candidates.get(transferTries++ % candidates.size());
-        log.info("{} hands leadership to {}: term={} {}", parts.own(), to, now.leadingTerm(), reason);
+        log.info("{} transfers leadership to {}: term={} {}", parts.own(), to, now.leadingTerm(), reason);
         transfer(to, failure -> {
             if (failure == null) {
                 transferTries = 0;
@@ -244,7 +245,7 @@ final class LeadershipTransfer {
                 .whenComplete((unused, failure) -> thread.execute(() -> {
                     transferring = false;
                     if (failure != null) {
-                        log.info("{} did not take leadership: {}", to, failure.toString());
+                        log.info("{} did not take leadership: {}", to, FailureText.of(failure));
                     }
                     told.accept(failure);
                     wake.run();
@@ -268,7 +269,7 @@ final class LeadershipTransfer {
         if (!active()
                 && wanted.isPresent()
                 && LeaderChoice.lacksRoom(wanted.get(), parts.peers().get())) {
-            told.completeExceptionally(new OperationException(wanted.get() + " cannot lead: its disk takes no writes"));
+            told.completeExceptionally(new OperationException(wanted.get() + " cannot lead: its disk is not writable"));
             return;
         }
         if (!active() && candidates.isEmpty() && how != Mode.LEAVE) {
@@ -333,8 +334,8 @@ final class LeadershipTransfer {
             } else if (mode != Mode.IF_QUIET) {
                 close(true);
             } else {
-                fail("clients are at work without a break (" + (seen == null ? "unknown" : seen)
-                        + "): leadership stays here");
+                fail("client activity did not pause (" + (seen == null ? "unknown" : seen)
+                        + "): this node remains the leader");
             }
         }
     }
@@ -373,7 +374,7 @@ final class LeadershipTransfer {
             }
         }
         log.info(
-                "{} takes no more writes: attempts={} quiesced={}ms closed={}ms clean={}",
+                "{} stopped accepting writes: attempts={} quiesced={}ms closed={}ms clean={}",
                 parts.own(),
                 attempt,
                 quiesced,
@@ -392,7 +393,7 @@ final class LeadershipTransfer {
         transfer(to, failure -> {
             boolean lost = phase != Phase.CLOSED; // the end of leadership was heard of first
             if (failure == null) {
-                log.info("{} handed leadership to {}", parts.own(), to);
+                log.info("{} transferred leadership to {}", parts.own(), to);
                 if (!lost) {
                     enter(Phase.GONE);
                 }
@@ -401,7 +402,7 @@ final class LeadershipTransfer {
                 Optional<NodeId> leader = parts.log().state().leader().filter(other -> !other.equals(parts.own()));
                 leader.ifPresent(asked::complete);
                 asked.completeExceptionally(
-                        new OperationException("leadership was lost, but not to " + to + ": " + failure.getMessage()));
+                        new OperationException("leadership moved, but not to " + to + ": " + failure.getMessage()));
             } else {
                 handToNext(to + " did not take leadership: " + failure.getMessage());
             }
@@ -429,7 +430,7 @@ final class LeadershipTransfer {
         try {
             runner.engine().openForWrites();
         } catch (RuntimeException e) {
-            log.warn("{}: the engine cannot be made writable again and is killed: {}", parts.own(), e.toString());
+            log.warn("{}: cannot make the engine writable again; killing it: {}", parts.own(), FailureText.of(e));
             runner.kill();
         }
     }

@@ -93,7 +93,7 @@ public final class NodeRole implements Role {
             started = true;
             startedNanos = thread.nanoTime();
             if (sync.lost()) {
-                rebuild.request("the machine lost power while this node led");
+                rebuild.request("the machine lost power while this node was the leader");
             }
             thread.schedule(LOG_WAITS_FOR_ENGINE, this::wake);
             poll();
@@ -134,7 +134,7 @@ public final class NodeRole implements Role {
         LeadershipTransfer.Mode mode = insist ? LeadershipTransfer.Mode.INSIST : LeadershipTransfer.Mode.IF_QUIET;
         thread.execute(() -> {
             if (ended || inputs.now().stopping() || !publisher.view().writable()) {
-                result.completeExceptionally(new OperationException(parts.own() + " does not lead"));
+                result.completeExceptionally(new OperationException(parts.own() + " is not the leader"));
             } else {
                 handOver.begin(to, mode, result);
             }
@@ -168,12 +168,12 @@ public final class NodeRole implements Role {
 
     private @Nullable String refusalOfReseed() {
         if (ended || inputs.now().stopping()) {
-            return " stops";
+            return " is stopping";
         }
         if (inputs.now().leads()) {
-            return " leads: another node must lead first";
+            return " is the leader: run 'shareddb cluster switchover' first";
         }
-        return parts.reseed().possible() ? null : " finds no node that could give it a copy now";
+        return parts.reseed().possible() ? null : " cannot be reseeded now: no other node can provide a copy";
     }
 
     /**
@@ -196,7 +196,7 @@ public final class NodeRole implements Role {
         try {
             stop().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            log.warn("{} did not stop in order within {}ms: its engine is killed", parts.own(), limit.toMillis());
+            log.warn("{} did not stop gracefully within {}ms; killing its engine", parts.own(), limit.toMillis());
             parts.engine().kill();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -226,7 +226,7 @@ public final class NodeRole implements Role {
                 wake();
             }
         } catch (RuntimeException e) {
-            log.error("{}: a step of the role failed", parts.own(), e);
+            log.error("{}: a role transition failed", parts.own(), e);
             trouble.is(String.valueOf(e.getMessage()));
             publish();
             thread.schedule(settings.maxBackOff(), this::wake);
@@ -263,7 +263,7 @@ public final class NodeRole implements Role {
                 yield false;
             }
             case DOWN -> {
-                handOver.giveAwayWithoutEngine(now, "the engine does not run");
+                handOver.giveAwayWithoutEngine(now, "the engine is not running");
                 yield engineDown(now);
             }
             case READY -> engineReady(now);
@@ -279,7 +279,7 @@ public final class NodeRole implements Role {
         try {
             parts.startLog().run();
         } catch (RuntimeException e) {
-            log.error("{}: the log does not start", parts.own(), e);
+            log.error("{}: the Raft log failed to start", parts.own(), e);
             inputs.onFatal(e);
         }
         return true;
@@ -303,7 +303,7 @@ public final class NodeRole implements Role {
     private boolean engineReady(RoleInputs.Snapshot now) {
         if (following.hangs()) {
             log.warn(
-                    "{}: the engine has not answered for {}ms and is killed",
+                    "{}: the engine has not answered for {}ms; killing it",
                     parts.own(),
                     settings.unresponsive().toMillis());
             runner.kill();
@@ -314,7 +314,7 @@ public final class NodeRole implements Role {
             rebuild.request(incomplete);
         }
         if (rebuild.due()) {
-            handOver.giveAway(now, "the engine is to be rebuilt");
+            handOver.giveAway(now, "the engine must be reseeded");
             return rebuildWhenLogRuns(now);
         }
         Optional<String> distrusted = parts.engine().distrusted();
@@ -407,7 +407,7 @@ public final class NodeRole implements Role {
                     }
                 });
             } else {
-                recorded.completeExceptionally(new EngineException("the engine does not run"));
+                recorded.completeExceptionally(new EngineException("the engine is not running"));
             }
         });
         return recorded;

@@ -56,14 +56,14 @@ final class PositionCheck {
             written = archive.seqOf(originated);
             boolean old = originated.text().equals(verified) && applied.contains(originated);
             if (written.isEmpty() && !old) {
-                String what = "the engine's own last transaction, " + originated.text() + ", is not in the log";
+                String what = "the engine's own last transaction, " + originated.text() + ", is not in the Raft log";
                 return beyond(what, goesOn(family, state, adding), settled, leads);
             }
         }
         Resolution place = archive.resolve(applied);
         long nextSeq = place.nextSeq();
         if (place.diverged()) {
-            String what = "the engine's position, " + applied.text() + ", is not in the log";
+            String what = "the engine's position, " + applied.text() + ", is not in the Raft log";
             return beyond(what, goesOn(family, state, adding), settled, leads);
         }
         if (written.isPresent() && (place.dropped() || written.getAsLong() >= nextSeq)) {
@@ -72,11 +72,11 @@ final class PositionCheck {
         if (place.dropped()) {
             return new Verdict.Reseed(
                     (applied.text().isEmpty() ? "the engine is empty" : "the engine is at " + applied.text())
-                            + " and lacks what came before the log's first transaction");
+                            + " and lacks transactions that are older than the Raft log");
         }
         if (madeAnew) {
             if (!settled) {
-                return new Verdict.Wait("the engine is empty; how long the history is, is not known yet");
+                return new Verdict.Wait("the engine is empty; the length of the transaction history is not known yet");
             }
             long missing = archive.committed().seq() - nextSeq + 1;
             if (missing > replayLimit) {
@@ -114,6 +114,7 @@ final class PositionCheck {
         }
         return leads
                 ? new Verdict.Ahead(what)
-                : new Verdict.Wait(what + " yet: waits until this node leads, or another one opens an epoch");
+                : new Verdict.Wait(what
+                        + " yet: waiting for this node to become the leader, or for another leader to open an epoch");
     }
 }

@@ -129,7 +129,7 @@ final class Promotion {
             case OPEN_EPOCH -> {
                 CaptureSession session = capture;
                 if (session == null) {
-                    throw new IllegalStateException("no capture to open epoch " + term);
+                    throw new IllegalStateException("no binlog capture is running to open epoch " + term);
                 }
                 CompletableFuture<Void> opening = session.openEpoch().toCompletableFuture();
                 epoch = opening; // is done when the role wakes, which the stage that wakes it would not be
@@ -144,7 +144,7 @@ final class Promotion {
                 try {
                     opening.join();
                 } catch (CompletionException e) {
-                    throw new EngineException("epoch " + term + " could not be opened in the log", e);
+                    throw new EngineException("epoch " + term + " could not be opened in the Raft log", e);
                 }
                 next = ahead ? Step.AWAIT_CAPTURED : Step.OPEN_FOR_WRITES;
             }

@@ -59,7 +59,7 @@ final class Rebuild {
     }
 
     void request(String reason) {
-        log.warn("{} must be rebuilt: {}", role.parts().own(), reason);
+        log.warn("{} must be reseeded: {}", role.parts().own(), reason);
         plan.startReseed(reason);
         role.trouble().is(reason);
     }
@@ -115,7 +115,7 @@ final class Rebuild {
      * @return whether a decision was made
      */
     boolean resolveDistrust(String reason, boolean leads) {
-        role.trouble().is(reason + "; waits for a node that can give a copy");
+        role.trouble().is(reason + "; waiting for a node that can provide a copy");
         if (!leads) {
             distrustedLeadingSince = OptionalLong.empty();
         }
@@ -256,9 +256,11 @@ final class Rebuild {
             role.trouble().isOver();
         } else {
             tries.failed();
-            role.trouble().is(failure.getMessage() + (stoppedAt < 0 ? "" : "; it needs one because " + plan.reseed()));
+            role.trouble()
+                    .is(failure.getMessage()
+                            + (stoppedAt < 0 ? "" : "; the reseed is needed because " + plan.reseed()));
             log.warn(
-                    "{} could not be rebuilt (failures={}): {}",
+                    "{} could not be reseeded (failures={}): {}",
                     role.parts().own(),
                     tries.failures(),
                     failure.getMessage(),

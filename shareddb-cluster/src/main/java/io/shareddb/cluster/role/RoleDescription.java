@@ -96,7 +96,7 @@ final class RoleDescription {
         return switch (state) {
             case FAILED ->
                 fatal != null
-                        ? (fatal instanceof RemovedException ? "" : "the log failed: ") + fatal.getMessage()
+                        ? (fatal instanceof RemovedException ? "" : "the Raft log failed: ") + fatal.getMessage()
                         : engineTrouble.isEmpty() ? trouble.text() : engineTrouble;
             case RESEEDING -> trouble.exists() ? trouble.text() : Objects.requireNonNullElse(rebuild.reason(), "");
             case STARTING -> {
@@ -105,10 +105,10 @@ final class RoleDescription {
                 }
                 yield silent ? following.silence() : trouble.exists() ? trouble.text() : engineTrouble;
             }
-            case FOLLOWING -> current == null ? "" : "is taking over: " + current.next();
+            case FOLLOWING -> current == null ? "" : "taking over as leader: " + current.next();
             case STALLED -> following.stall();
-            case LEADING -> now.draining() ? "is drained, but no other node can lead" : "";
-            case DRAINING -> now.stopping() ? "stops" : "is drained: leaves leadership to others";
+            case LEADING -> now.draining() ? "drained, but no other node can lead" : "";
+            case DRAINING -> now.stopping() ? "stops" : "drained: this node does not become the leader";
             case STOPPED -> "";
         };
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** What the outside tells a role: always the newest, never a queue. Thread-safe; every change wakes the role. */
 final class RoleInputs implements LeadershipListener {
     /** What a node that is cut off says. */
-    static final String CUT_OFF = "its log lacks entries that nobody keeps any more";
+    static final String CUT_OFF = "its Raft log lacks entries that no other node retains";
 
     /**
      * All of it at one instant.

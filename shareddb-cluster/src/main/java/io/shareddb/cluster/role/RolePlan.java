@@ -33,8 +33,7 @@ final class RolePlan {
                     try {
                         return ClusterJson.mapper().readValue(json, Document.class);
                     } catch (JsonProcessingException e) {
-                        throw new StateException(
-                                store.describe(NAME) + ": not what this version writes (restore the file)", e);
+                        throw new StateException(store.describe(NAME) + ": unsupported format (restore the file)", e);
                     }
                 })
                 .orElse(Document.EMPTY);

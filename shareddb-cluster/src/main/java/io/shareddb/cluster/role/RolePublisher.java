@@ -15,7 +15,7 @@ final class RolePublisher {
     private final String name;
     private final List<Consumer<RoleView>> listeners = new CopyOnWriteArrayList<>();
     private volatile RoleView view =
-            new RoleView(NodeState.STARTING, "waits to be started", 0, Optional.empty(), false, false, false);
+            new RoleView(NodeState.STARTING, "waiting to be started", 0, Optional.empty(), false, false, false);
 
     RolePublisher(String name) {
         this.name = name;
@@ -61,7 +61,7 @@ final class RolePublisher {
             try {
                 listener.accept(next);
             } catch (RuntimeException e) {
-                log.error("{}: a listener of the role failed on {}", name, next, e);
+                log.error("{}: a role listener failed on {}", name, next, e);
             }
         }
     }

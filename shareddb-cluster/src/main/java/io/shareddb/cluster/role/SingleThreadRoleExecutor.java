@@ -79,7 +79,7 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                log.error("a task of the role failed; the next one goes on", e);
+                log.error("a role task failed; continuing with the next task", e);
             }
         };
     }

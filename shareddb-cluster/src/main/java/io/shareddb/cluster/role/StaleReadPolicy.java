@@ -56,8 +56,8 @@ public final class StaleReadPolicy {
             return "";
         }
         String reads = refusesReads().isPresent()
-                ? "writes are refused, and so are reads but those with consistency eventual (STALE_READS=refuse)"
-                : "writes are refused, reads show what is here";
+                ? "writes are refused, and so are reads unless their consistency is eventual" + " (STALE_READS=refuse)"
+                : "writes are refused, and reads may return stale data";
         return "no leader for " + lasts.get().toSeconds() + " s"
                 + members.get().map(this::voters).orElse("") + ": " + reads;
     }
@@ -71,6 +71,6 @@ public final class StaleReadPolicy {
                                         peer.reachable() && peer.member().id().equals(voter)))
                 .count();
         int all = known.voters().size();
-        return ", " + inSight + " of " + all + " voters in sight (a leader needs " + (all / 2 + 1) + ")";
+        return ", " + inSight + " of " + all + " voters reachable (a quorum is " + (all / 2 + 1) + ")";
     }
 }

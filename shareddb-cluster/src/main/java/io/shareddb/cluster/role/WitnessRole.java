@@ -7,6 +7,7 @@ import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.replication.archive.LeadershipListener;
 import io.shareddb.replication.archive.TransactionArchive;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.log.NodeId;
 import io.shareddb.replication.log.RemovedException;
 import io.shareddb.replication.log.ReplicatedLog;
@@ -91,7 +92,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
             try {
                 parts.startLog().run();
             } catch (RuntimeException e) {
-                log.error("{}: the log does not start", parts.own(), e);
+                log.error("{}: the Raft log failed to start", parts.own(), e);
                 inputs.onFatal(e);
             }
             started = true;
@@ -128,8 +129,8 @@ public final class WitnessRole implements Role, NodeStatusSource {
 
     @Override
     public CompletionStage<NodeId> handOver(Optional<NodeId> to, boolean insist) {
-        return CompletableFuture.failedFuture(
-                new OperationException(parts.own() + " is a witness: if it leads, it hands over by itself"));
+        return CompletableFuture.failedFuture(new OperationException(
+                parts.own() + " is a witness: it transfers leadership automatically if it is elected"));
     }
 
     @Override
@@ -149,7 +150,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
         try {
             stop().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            log.warn("{} did not stop in order within {}ms", parts.own(), limit.toMillis());
+            log.warn("{} did not stop gracefully within {}ms", parts.own(), limit.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -216,7 +217,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
             return;
         }
         NodeId to = candidates.get(tries++ % candidates.size());
-        log.info("{} hands leadership to {}: term={}, it is a witness", parts.own(), to, now.leadingTerm());
+        log.info("{} transfers leadership to {}: term={}, because it is a witness", parts.own(), to, now.leadingTerm());
         transferring = true;
         parts.log()
                 .transferLeadership(to, settings.transfer())
@@ -228,7 +229,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
         transfers.failed(); // also if it did not: this node hears in a moment that it leads no more, or asks the next
         // one
         if (failure != null) {
-            log.info("{} did not take leadership: {}", to, failure.toString());
+            log.info("{} did not take leadership: {}", to, FailureText.of(failure));
         }
         wake();
     }
@@ -241,10 +242,10 @@ public final class WitnessRole implements Role, NodeStatusSource {
                         ? NodeState.FAILED
                         : now.stopping() ? NodeState.DRAINING : cutOff(now) ? NodeState.STARTING : NodeState.FOLLOWING;
         String reason = fatal != null
-                ? (fatal instanceof RemovedException ? "" : "the log failed: ") + fatal.getMessage()
+                ? (fatal instanceof RemovedException ? "" : "the Raft log failed: ") + fatal.getMessage()
                 : state == NodeState.STARTING
                         ? RoleInputs.CUT_OFF
-                        : now.leads() ? "is elected without an engine, and hands leadership over" : "";
+                        : now.leads() ? "elected without an engine; transferring leadership" : "";
         long epoch = now.leader().isPresent() ? now.term() : 0;
         return new RoleView(state, reason, epoch, now.leader(), false, false, false);
     }

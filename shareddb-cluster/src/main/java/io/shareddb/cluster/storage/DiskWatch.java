@@ -1,6 +1,7 @@
 package io.shareddb.cluster.storage;
 
 import io.shareddb.cluster.peer.DiskLevel;
+import io.shareddb.replication.failure.FailureText;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +56,7 @@ final class DiskWatch {
             now = source.look();
         } catch (IOException e) {
             if (!failing) {
-                log.warn("{} cannot tell how much room is left: {}", node, e.toString());
+                log.warn("{} cannot determine the free disk space: {}", node, FailureText.of(e));
             }
             failing = true;
             return;
@@ -81,7 +82,7 @@ final class DiskWatch {
     private void say(DiskLevel before, DiskLevel after, NodeDisk.State now) {
         String room = room(now);
         switch (after) {
-            case OK -> log.info("{} has room again, and can be written: {} free", node, room);
+            case OK -> log.info("the disk of {} is writable again: {} free", node, room);
             case WARN ->
                 log.warn(
                         "{} has {} free (DISK_WARN={} MB): {}",
@@ -89,11 +90,11 @@ final class DiskWatch {
                         room,
                         limits.warnBytes() / MEGABYTE,
                         !before.takesWrites()
-                                ? "writes go on"
-                                : "below " + limits.refuseBytes() / MEGABYTE + " MB writes are refused");
+                                ? "writes are accepted again"
+                                : "writes are refused below " + limits.refuseBytes() / MEGABYTE + " MB");
             case REFUSE ->
-                log.error("the disk of {} {}: this node does not write until there is room", node, trouble());
-            case FAILED -> log.error("the disk of {} {}; if that stays so, give the node another one", node, trouble());
+                log.error("the disk of {} {}: this node stores no writes until space is freed", node, trouble());
+            case FAILED -> log.error("the disk of {} {}; replace the disk if the failure persists", node, trouble());
         }
     }
 }

@@ -159,8 +159,8 @@ public final class Storage {
         int majority = majority(others);
         return full.isEmpty() || good >= majority
                 ? Optional.empty()
-                : Optional.of("disks are nearly full or fail on " + String.join(", ", full)
-                        + ", and the other nodes are no majority");
+                : Optional.of("the disks of " + String.join(", ", full)
+                        + " are nearly full or failing, and the other nodes do not form a quorum");
     }
 
     /** A majority that could do without this node, and can lead. */

@@ -52,7 +52,7 @@ class FormationTest {
         nodes.nodes.get(1).start();
         nodes.lookAll(3);
         assertThat(nodes.nodes.get(0).formed()).isEmpty();
-        assertThat(nodes.nodes.get(0).reason()).contains("2 of 3 nodes in sight");
+        assertThat(nodes.nodes.get(0).reason()).contains("2 of 3 nodes reachable");
         nodes.nodes.get(2).start();
         nodes.lookAll(4);
         assertThat(nodes.nodes).allMatch(node -> node.formed().isPresent());
@@ -158,7 +158,7 @@ class FormationTest {
         late.content = Optional.empty();
         late.start();
         late.look();
-        assertThat(late.reason()).contains("to know what its engine holds");
+        assertThat(late.reason()).contains("the examination of its engine");
         late.content = Optional.of(new EngineContent(List.of(new EngineContent.Database("shop", List.of(), 0, 1))));
         late.look();
         assertThat(late.last.orElseThrow()).isInstanceOf(FormationStep.Refused.class);
@@ -195,7 +195,7 @@ class FormationTest {
         nodes.nodes.get(0).kind = NodeKind.REPLICA;
         nodes.nodes.subList(0, 3).forEach(Node::start);
         nodes.lookAll(3);
-        assertThat(nodes.nodes.get(0).reason()).contains("a replica forms none");
+        assertThat(nodes.nodes.get(0).reason()).contains("a replica cannot form one");
         assertThat(nodes.nodes.get(1).formed()).isEmpty();
         nodes.nodes.get(3).start();
         nodes.lookAll(5);
@@ -210,7 +210,7 @@ class FormationTest {
         nodes.lookAll(4);
         assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
         assertThat(nodes.nodes.get(0).reason())
-                .contains("more fresh nodes than CLUSTER_SIZE=3")
+                .contains("more new nodes than CLUSTER_SIZE=3")
                 .contains("node4");
     }
 
@@ -323,7 +323,7 @@ class FormationTest {
         nodes.nodes.forEach(Node::start);
         nodes.lookAll(5);
         assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
-        assertThat(three.get(0).reason()).contains("a member of shop, to come back as a new one", "no log");
+        assertThat(three.get(0).reason()).contains("a member of shop, to rejoin as a new node", "no log");
     }
 
     @Test
@@ -357,7 +357,7 @@ class FormationTest {
         nodes.nodes.get(0).content = Optional.empty();
         nodes.nodes.forEach(Node::start);
         nodes.lookAll(1);
-        assertThat(nodes.nodes.get(0).reason()).contains("what the engine holds is not known yet of node1");
+        assertThat(nodes.nodes.get(0).reason()).contains("the engine has not been examined yet on node1");
         nodes.nodes.get(0).content = Optional.of(EngineContent.NOTHING);
         nodes.lookAll(1);
         assertThat(nodes.nodes.get(0).formed()).isPresent();
@@ -370,7 +370,7 @@ class FormationTest {
         nodes.nodes.forEach(Node::start);
         nodes.lookAll(4);
         assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
-        assertThat(nodes.nodes.get(0).reason()).contains("what the engine holds is not known yet of node3");
+        assertThat(nodes.nodes.get(0).reason()).contains("the engine has not been examined yet on node3");
         nodes.nodes.get(2).content = Optional.of(EngineContent.NOTHING);
         nodes.lookAll(4);
         assertThat(nodes.nodes).allMatch(node -> node.formed().isPresent());
@@ -385,9 +385,10 @@ class FormationTest {
         assertThat(nodes.nodes)
                 .allMatch(node -> node.reason()
                                 .contains("node1 (shop: 1 table, about 120 rows) and node3 (office: 0 tables,"
-                                        + " about 0 rows, shop: 1 table, about 80 rows). They differ: database office is on node3 only;"
+                                        + " about 0 rows, shop: 1 table, about 80 rows). The engines differ:"
+ + " database office is on node3 only;"
                                         + " rows of table shop.goods: 121 on node1, 81 on node3;"
-                                        + " rows of table shop.price: as many on each, with other values;"
+                                        + " rows of table shop.price: same count, different values;"
                                         + " view shop.list is defined differently;"
                                         + " not compared for want of time, being large: table shop.history")
                         && node.reason().contains("DELETED"))
@@ -412,8 +413,8 @@ class FormationTest {
         nodes.nodes.get(2).digest = new ContentDigest(Map.of(), 12, 40, false);
         nodes.nodes.forEach(Node::start);
         nodes.lookAll(4);
-        assertThat(nodes.nodes)
-                .allMatch(node -> node.reason().contains("They are being compared: node3 has read 12 of 40 tables"));
+        assertThat(nodes.nodes).allMatch(node -> node.reason()
+                .contains("The engines are being compared: node3 has read 12 of 40 tables"));
     }
 
     @Test
@@ -425,7 +426,7 @@ class FormationTest {
         assertThat(nodes.nodes)
                 .allMatch(node -> node.formed().isEmpty()
                         && node.reason()
-                                .contains("the engines do not fit together: node1 has MariaDB 11.4.5, node2 has MySQL"
+                                .contains("the engines are incompatible: node1 has MariaDB 11.4.5, node2 has MySQL"
                                         + " 9.7.4, node3 has MariaDB 11.4.5"));
         nodes.nodes.get(1).kindOfEngine = EngineKind.of("MariaDB", "10.11.14-MariaDB-log");
         nodes.lookAll(4);
@@ -466,7 +467,7 @@ class FormationTest {
         nodes.nodes.forEach(Node::start);
         nodes.lookAll(4);
         assertThat(nodes.nodes).allMatch(node -> node.formed().isEmpty());
-        assertThat(nodes.nodes.get(0).reason()).contains("ADOPT=node2, but its engine holds no data");
+        assertThat(nodes.nodes.get(0).reason()).contains("ADOPT=node2, but the engine of that node holds no data");
     }
 
     @Test

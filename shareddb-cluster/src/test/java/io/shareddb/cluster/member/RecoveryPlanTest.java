@@ -45,7 +45,7 @@ class RecoveryPlanTest {
         plan.write(store);
         assertThatThrownBy(() -> LocalNode.open(store, "a"))
                 .isInstanceOf(StateException.class)
-                .hasMessageContaining("recover on this directory again");
+                .hasMessageContaining("cluster recover' on this directory again");
         store.beforeWrite = name -> {
             if (name.equals("node")) {
                 throw new StateException("the machine lost power");

@@ -219,7 +219,7 @@ class MembershipManagerTest {
         alive(b, NodeState.FOLLOWING);
         alive(c, NodeState.FOLLOWING);
         answering.put(again.api(), again);
-        assertThat(refusal(join(again))).contains("was there a moment ago");
+        assertThat(refusal(join(again))).contains("was reachable a moment ago");
         silent(c, Duration.ofSeconds(2));
         answering.put(again.api(), again);
         join(again).join();
@@ -240,13 +240,14 @@ class MembershipManagerTest {
 
     @Test
     void nodeThatCannotBeReachedOrIsOfAnotherClusterIsNotTakenIn() {
-        assertThat(refusal(join(d))).contains("does not answer at 127.0.0.1:7074", "ADVERTISE_HOST");
+        assertThat(refusal(join(d)))
+                .contains("does not answer at its advertised address 127.0.0.1:7074", "ADVERTISE_HOST");
         answering.put(d.api(), b);
-        assertThat(refusal(join(d))).contains("somebody else does");
+        assertThat(refusal(join(d))).contains("another node answers there");
         assertThat(refusal(keeper.join(new JoinRequest("office", d, true, false))))
                 .contains("CLUSTER_NAME");
         log.leads = false;
-        assertThat(refusal(join(d))).contains("does not lead");
+        assertThat(refusal(join(d))).contains("is not the leader");
         assertThat(log.changes).isEmpty();
     }
 
@@ -254,8 +255,8 @@ class MembershipManagerTest {
     void removalNeedsAMajorityOfTheOthersUnlessItIsForced() {
         alive(b, NodeState.FOLLOWING);
         silent(c, Duration.ofSeconds(5));
-        assertThat(refusal(keeper.remove(b.id(), false))).contains("only 1 of 2 voters live");
-        assertThat(refusal(keeper.remove(a.id(), false))).contains("another node has to lead first");
+        assertThat(refusal(keeper.remove(b.id(), false))).contains("only 1 of 2 voters are reachable");
+        assertThat(refusal(keeper.remove(a.id(), false))).contains("shareddb cluster switchover");
         assertThat(keeper.remove(c.id(), false)).isCompleted();
         assertThat(keeper.remove(c.id(), false)).as("asked again").isCompleted();
         assertThat(log.changes).containsExactly("REMOVE c");
@@ -268,7 +269,7 @@ class MembershipManagerTest {
         alive(b, NodeState.FOLLOWING);
         alive(c, NodeState.RESEEDING);
         assertThat(refusal(keeper.remove(b.id(), false)))
-                .contains("without b only 1 of 2 engines is known to have everything", "wait for node3");
+                .contains("without b only 1 of 2 engines is known to be up to date", "wait for node3");
         assertThat(keeper.remove(c.id(), false)).as("nothing is lost with it").isCompleted();
         assertThat(log.changes).containsExactly("REMOVE c");
 
@@ -282,8 +283,7 @@ class MembershipManagerTest {
         alive(c, NodeState.FAILED);
         assertThat(keeper.replace(c.id(), "disk")).isCompleted();
         assertThat(keeper.replace(c.id(), "disk")).as("asked again").isCompleted();
-        assertThat(refusal(keeper.replace(b.id(), "disk")))
-                .contains("only 1 voters are left", "others have to vote first");
+        assertThat(refusal(keeper.replace(b.id(), "disk"))).contains("only 1 voters are left", "add voters first");
         assertThat(log.changes).containsExactly("REMOVE c");
 
         Member again = member("c2", 3, NodeKind.FULL);
@@ -306,7 +306,8 @@ class MembershipManagerTest {
         log.members = Members.voting(List.of(a.id(), b.id(), c.id()));
         alive(b, NodeState.FAILED);
         silent(c, Duration.ofSeconds(5));
-        assertThat(refusal(ofFive.replace(b.id(), "disk"))).contains("only 2 voters are left, of which 1 live");
+        assertThat(refusal(ofFive.replace(b.id(), "disk")))
+                .contains("only 2 voters are left, of which 1 are reachable");
         alive(c, NodeState.FOLLOWING);
         assertThat(ofFive.replace(b.id(), "disk")).isCompleted();
         assertThat(log.changes).containsExactly("REMOVE b");
@@ -318,9 +319,9 @@ class MembershipManagerTest {
         alive(b, NodeState.FAILED);
         silent(c, Duration.ofSeconds(5));
         silent(d, Duration.ofSeconds(5));
-        assertThat(refusal(keeper.replace(b.id(), "disk"))).contains("only 1 of 3 voters live");
+        assertThat(refusal(keeper.replace(b.id(), "disk"))).contains("only 1 of 3 voters are reachable");
         log.leads = false;
-        assertThat(refusal(keeper.replace(b.id(), "disk"))).contains("does not lead");
+        assertThat(refusal(keeper.replace(b.id(), "disk"))).contains("is not the leader");
         assertThat(log.changes).isEmpty();
     }
 
@@ -358,7 +359,7 @@ class MembershipManagerTest {
         alive(b, NodeState.FOLLOWING);
         alive(c, NodeState.FOLLOWING);
         log.matches.put(c.id(), 2_998L);
-        assertThat(refusal(keeper.remove(b.id(), false))).contains("only 1 of 2 voters live");
+        assertThat(refusal(keeper.remove(b.id(), false))).contains("only 1 of 2 voters are reachable");
         log.matches.put(c.id(), 2_999L);
         assertThat(keeper.remove(b.id(), false)).isCompleted();
     }

@@ -89,17 +89,18 @@ class LogReplacementTest {
         replacement.want("file x is damaged at offset 7");
         replacement.tick();
         assertThat(asked).isEmpty();
-        assertThat(replacement.status().orElseThrow()).contains("file x is damaged at offset 7", "waits for a leader");
+        assertThat(replacement.status().orElseThrow())
+                .contains("file x is damaged at offset 7", "waiting for a leader");
         leader(false);
         replacement.tick();
         assertThat(asked).isEmpty();
 
         peers.clear();
         leader(true);
-        refusal = Optional.of("only 1 of 2 voters live");
+        refusal = Optional.of("only 1 of 2 voters are reachable");
         replacement.tick();
         assertThat(replacement.status().orElseThrow())
-                .contains("node2 does not remove it yet: only 1 of 2 voters live");
+                .contains("node2 has not removed the old id yet: only 1 of 2 voters are reachable");
         assertThat(LocalNode.open(disk, "node1").id()).isEqualTo(local.id());
 
         refusal = Optional.empty();

@@ -44,7 +44,7 @@ class AdoptionTest {
                 .isTrue();
         assertThat(node.engine.following).isFalse();
         assertThat(node.leads()).isFalse();
-        assertThat(node.role.view().reason()).contains("is adopted");
+        assertThat(node.role.view().reason()).contains("the cluster adopts");
     }
 
     @Test

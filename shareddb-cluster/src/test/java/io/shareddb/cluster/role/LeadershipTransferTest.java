@@ -68,7 +68,7 @@ class LeadershipTransferTest {
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(OperationException.class)
-                .withMessageContaining("clients are at work");
+                .withMessageContaining("client activity did not pause");
         assertThat(node.leads()).isTrue();
         assertThat(view().switching()).isFalse();
         assertThat(node.engine.calls).as("the engine was not touched").isEmpty();
@@ -146,7 +146,7 @@ class LeadershipTransferTest {
         assertThat(node.thread.passUntil(() -> view().state() == NodeState.DRAINING, Duration.ofSeconds(5)))
                 .isTrue();
         assertThat(view().readable()).isTrue();
-        assertThat(view().reason()).contains("is drained");
+        assertThat(view().reason()).contains("drained");
         node.log.onTransfer = to -> node.depose(8);
         node.elect(7);
         node.thread.pass(Duration.ofSeconds(2));
@@ -184,6 +184,6 @@ class LeadershipTransferTest {
         node.role.drain(true);
         node.elect(5);
         node.awaitLeading();
-        assertThat(view().reason()).isEqualTo("is drained, but no other node can lead");
+        assertThat(view().reason()).isEqualTo("drained, but no other node can lead");
     }
 }

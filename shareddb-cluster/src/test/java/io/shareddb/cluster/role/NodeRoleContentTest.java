@@ -242,7 +242,7 @@ class NodeRoleContentTest {
         node.start();
         node.thread.pass(Duration.ofSeconds(5));
         assertThat(node.role.view().state()).isEqualTo(NodeState.RESEEDING);
-        assertThat(node.role.view().reason()).contains("no other node can give a copy");
+        assertThat(node.role.view().reason()).contains("no other node can provide a copy");
         assertThat(node.engine.calls).doesNotContain("wipe");
         node.addDonor();
         node.snapshot = "0-1-3";

@@ -344,7 +344,7 @@ class NodeRoleTest {
         }
         node.awaitFollowing();
         assertThat(node.engine.calls).containsOnlyOnce("wipe");
-        assertThat(node.views).anyMatch(view -> view.reason().contains("ended 5 times in a row"));
+        assertThat(node.views).anyMatch(view -> view.reason().contains("exited 5 times in a row"));
     }
 
     /** It is what they ask for that ends it, not its data. */
@@ -434,7 +434,7 @@ class NodeRoleTest {
         node.thread.pass(Duration.ofSeconds(1));
         assertThat(node.role.view().state()).isEqualTo(NodeState.STARTING);
         assertThat(node.role.view().readable()).isFalse();
-        assertThat(node.role.view().reason()).isEqualTo("its log lacks entries that nobody keeps any more");
+        assertThat(node.role.view().reason()).isEqualTo("its Raft log lacks entries that no other node retains");
         node.log.commitIndex = 19;
         node.awaitFollowing();
         assertThat(node.engine.calls).hasSize(calls);

@@ -60,8 +60,8 @@ class StaleReadPolicyTest {
         absence.accept(view(Optional.empty()));
         assertThat(node.refusesReads()).isEmpty();
         assertThat(node.describe())
-                .isEqualTo("no leader for 9 s, 1 of 3 voters in sight (a leader needs 2):"
-                        + " writes are refused, reads show what is here");
+                .isEqualTo("no leader for 9 s, 1 of 3 voters reachable (a quorum is 2):"
+                        + " writes are refused, and reads may return stale data");
         pass(Duration.ofMillis(1));
         assertThat(node.refusesReads()).contains(Duration.ofSeconds(10));
         assertThat(node.describe()).contains("no leader for 10 s").contains("STALE_READS=refuse");
@@ -75,7 +75,7 @@ class StaleReadPolicyTest {
         StaleReadPolicy node = without(Optional.empty());
         pass(Duration.ofDays(1));
         assertThat(node.refusesReads()).isEmpty();
-        assertThat(node.describe()).endsWith("reads show what is here");
+        assertThat(node.describe()).endsWith("reads may return stale data");
     }
 
     @Test

@@ -73,7 +73,7 @@ class WitnessRoleTest {
         role.leadership().onReseedRequired(20);
         thread.pass(SOON);
         assertThat(role.view().state()).isEqualTo(NodeState.STARTING);
-        assertThat(role.view().reason()).contains("nobody keeps");
+        assertThat(role.view().reason()).contains("no other node retains");
         log.commitIndex = 19;
         thread.pass(Duration.ofSeconds(1));
         assertThat(role.view().state()).isEqualTo(NodeState.FOLLOWING);
@@ -86,7 +86,7 @@ class WitnessRoleTest {
         thread.pass(Duration.ofMillis(1));
         assertThat(log.transfers).containsExactly(B);
         assertThat(role.view().writable()).isFalse();
-        assertThat(role.view().reason()).contains("hands leadership over");
+        assertThat(role.view().reason()).contains("transferring leadership");
         thread.pass(Duration.ofSeconds(1));
         assertThat(log.transfers).as("the next one, when the first one did not").startsWith(B, C, B);
 

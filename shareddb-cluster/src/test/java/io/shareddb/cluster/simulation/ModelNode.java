@@ -629,7 +629,7 @@ final class ModelNode {
         @Override
         public void onReseedRequired(long firstAvailable) {
             role.leadership().onReseedRequired(firstAvailable);
-            replacement.want("its log lacks entries that nobody keeps any more, up to " + (firstAvailable - 1));
+            replacement.want("its Raft log lacks entries that no other node retains, up to " + (firstAvailable - 1));
         }
 
         @Override

@@ -238,7 +238,7 @@ class StorageTest {
         peers.set(1, peer("db3", false, good));
         storage.look();
         assertThat(storage.refusal())
-                .hasValueSatisfying(reason -> assertThat(reason).contains("disks are nearly full or fail on db2"));
+                .hasValueSatisfying(reason -> assertThat(reason).contains("the disks of db2"));
 
         peers.set(1, peer("db3", true, full));
         storage.look();

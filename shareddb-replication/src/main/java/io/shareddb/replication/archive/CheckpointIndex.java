@@ -1,5 +1,6 @@
 package io.shareddb.replication.archive;
 
+import io.shareddb.replication.failure.FailureText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -88,7 +89,7 @@ final class CheckpointIndex implements AutoCloseable {
         try {
             load(file);
         } catch (IOException e) {
-            log.warn("index file {} cannot be read and is deleted: {}", file, e.toString());
+            log.warn("deleting the unreadable index file {}: {}", file, FailureText.of(e));
             Files.delete(file);
         }
     }
@@ -106,7 +107,7 @@ final class CheckpointIndex implements AutoCloseable {
             }
         });
         if (good < Files.size(file)) {
-            log.warn("index file {} is damaged after {} bytes: the rest is left out", file, good);
+            log.warn("index file {} is damaged after {} bytes: ignoring the rest", file, good);
             CheckpointFile.append(file, good).close();
         }
     }

@@ -146,8 +146,9 @@ public final class EpochWriter<T> implements AutoCloseable {
         }
         LogArchive.OpenEpoch open = archive.openEpoch();
         if (open.epoch() != term || open.opening() != opening) {
-            IllegalStateException refused = new IllegalStateException("epoch " + term
-                    + " did not open: the history is at " + archive.committed() + ", open is epoch " + open.epoch());
+            IllegalStateException refused =
+                    new IllegalStateException("epoch " + term + " did not open: the transaction history is at "
+                            + archive.committed() + ", and the open epoch is " + open.epoch());
             end(refused);
             throw refused;
         }
@@ -244,7 +245,7 @@ public final class EpochWriter<T> implements AutoCloseable {
         LogArchive.OpenEpoch open = archive.openEpoch();
         if (open.epoch() != term || open.opening() != opening || open.batches() < sent.number()) {
             end(new IllegalStateException(
-                    "batch " + sent.number() + " of epoch " + term + " did not count: open is " + open));
+                    "batch " + sent.number() + " of epoch " + term + " was rejected: the open epoch is " + open));
             return;
         }
         boolean room;

@@ -28,9 +28,9 @@ final class EventCompression {
             long unused = Zstd.compressBound(1);
         } catch (LinkageError e) {
             throw new IllegalStateException(
-                    "cannot load the native code of zstd, which the log needs: " + e.getMessage()
-                            + " (expected: a temporary directory that programs may be executed from; another one can be"
-                            + " named with -DZstdTempFolder=DIR)",
+                    "cannot load the native zstd library, which the Raft log needs: " + e.getMessage()
+                            + " (expected: a temporary directory that is not mounted noexec; choose another one"
+                            + " with -DZstdTempFolder=DIR)",
                     e);
         }
     }

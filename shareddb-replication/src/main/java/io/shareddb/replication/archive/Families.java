@@ -19,8 +19,9 @@ final class Families {
     EngineFamily named(String name) {
         EngineFamily family = byName.get(name);
         if (family == null) {
-            throw new LogCorruptException("log holds transactions of engine family '" + name + "', this node knows "
-                    + byName.keySet().stream().sorted().toList());
+            throw new LogCorruptException(
+                    "the Raft log holds transactions of engine family '" + name + "', but this node supports "
+                            + byName.keySet().stream().sorted().toList());
         }
         return family;
     }

@@ -148,7 +148,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
             LoggedDefinition.in(seq, whole)
                     .ifPresent(definition -> definitionListeners.forEach(each -> each.accept(definition)));
         } catch (RuntimeException e) { // the text is a client's, and must not stop the log
-            logger.warn("a definition could not be examined: seq={}", seq, e);
+            logger.warn("cannot examine a DDL statement: seq={}", seq, e);
         }
     }
 

@@ -46,7 +46,7 @@ public final class TransactionSummary {
             try {
                 read(Unpooled.wrappedBuffer(pieces.next()), parts);
             } catch (MalformedPacketException | IndexOutOfBoundsException e) {
-                parts.add("events of an unknown form");
+                parts.add("events of an unknown format");
             }
         }
         return String.join(", ", parts);

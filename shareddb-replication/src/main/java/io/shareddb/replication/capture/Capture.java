@@ -12,6 +12,7 @@ import io.shareddb.replication.archive.EpochWriter;
 import io.shareddb.replication.archive.Fragment;
 import io.shareddb.replication.archive.LogArchive;
 import io.shareddb.replication.engine.CaptureDialect;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.log.NodeId;
 import io.shareddb.replication.log.Position;
@@ -190,7 +191,7 @@ public final class Capture implements AutoCloseable {
             end(cause);
             return;
         }
-        log.warn("lost the engine's binlog at {}: {}", from.text(), String.valueOf(cause));
+        log.warn("lost the connection to the engine's binlog at {}: {}", from.text(), FailureText.of(cause));
         loop.schedule(() -> connectNow(from), reconnect.nextDelay().toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -237,7 +238,7 @@ public final class Capture implements AutoCloseable {
             }
             reconnect.connected();
             if (connected.complete(null)) {
-                log.info("captures {} at {}", engineVersion, config.addresses());
+                log.info("capturing {} at {}", engineVersion, config.addresses());
             }
         }
 

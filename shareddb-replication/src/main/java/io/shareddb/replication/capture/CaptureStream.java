@@ -166,7 +166,7 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof IdleStateEvent && channel.config().isAutoRead()) {
-            fail(new IOException("the engine was silent for too long"));
+            fail(new IOException("the engine sent no binlog event or heartbeat in time"));
         }
     }
 

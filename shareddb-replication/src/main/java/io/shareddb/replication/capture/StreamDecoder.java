@@ -94,7 +94,8 @@ final class StreamDecoder extends ByteToMessageDecoder {
             return;
         }
         if (in.getUnsignedByte(start + 1) != SEMI_SYNC) {
-            throw new MalformedPacketException("the engine does not wait for us: semi-synchronous replication is off");
+            throw new MalformedPacketException(
+                    "the engine does not wait for acknowledgements: semi-synchronous replication is off");
         }
         ByteBuf rest = in.slice(start + PREFIX_BYTES, in.writerIndex() - start - PREFIX_BYTES);
         EventHeader header = EventHeader.peek(rest);

@@ -51,7 +51,7 @@ public final class ArchiveTail implements AutoCloseable {
         long begin = System.nanoTime();
         next = cursor.next(WAIT);
         if (next == null && System.nanoTime() - begin < WAIT.toNanos() / 2) {
-            throw new IOException("the log was closed");
+            throw new IOException("the Raft log was closed");
         }
         return next;
     }

@@ -65,7 +65,7 @@ public final class ChangeDecoder {
                     tables.clear();
                 }
             } else if (!EventFilter.isKnown(event.type())) {
-                listener.omitted(null, "an event of the unknown type " + event.type());
+                listener.omitted(null, "an event of unknown type " + event.type());
             }
         }
         return event.onlyPrepares();

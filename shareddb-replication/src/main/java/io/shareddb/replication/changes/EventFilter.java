@@ -61,7 +61,7 @@ public final class EventFilter {
             return event.start() <= lastVisibleRows && visibleTables.contains(event.tableId());
         }
         if (!isKnown(event.type())) {
-            throw new MalformedPacketException("an event of the unknown type " + event.type());
+            throw new MalformedPacketException("an event of unknown type " + event.type());
         }
         return HARMLESS.contains(event.type());
     }

@@ -83,7 +83,7 @@ public final class ReadView implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(1);
         } while (System.nanoTime() - began < LEASE.toNanos());
-        throw new EngineException("cannot begin a read at a known sequence number within " + LEASE.toSeconds() + " s");
+        throw new EngineException("cannot start a read at a known sequence number within " + LEASE.toSeconds() + " s");
     }
 
     /** Begins on a follower at exactly {@code seq}, and opens {@code gate}, which was held before it. */
@@ -108,7 +108,7 @@ public final class ReadView implements AutoCloseable {
 
     private static void advance(RelayGate gate, long seq) {
         if (!gate.advance(seq, LEASE)) {
-            throw new EngineException("the engine could not be held at seq " + seq);
+            throw new EngineException("the engine could not be paused at seq " + seq);
         }
     }
 
@@ -134,7 +134,7 @@ public final class ReadView implements AutoCloseable {
                 throw e;
             }
             String error = cause.getErrorCode() == QUERY_INTERRUPTED
-                    ? "the read gave way to a statement that waited for a table"
+                    ? "the read was aborted because it blocked a statement that needed the table"
                     : "error " + cause.getErrorCode() + ": " + cause.getMessage();
             return new Fingerprint("", Checksum.EMPTY, false, error);
         }

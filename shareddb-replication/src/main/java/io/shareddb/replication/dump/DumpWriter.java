@@ -122,7 +122,7 @@ public final class DumpWriter implements CopyTarget {
             long counted = Objects.requireNonNull(table.engine()).rows();
             if (counted != table.rows()) {
                 throw new EngineException("the dump has " + table.rows() + " rows of " + table.database() + "."
-                        + table.name() + " (expected: " + counted + ", as the engine counts)");
+                        + table.name() + " (expected: " + counted + ", the engine's count)");
             }
         }
         for (SchemaObject object : afterRows) {

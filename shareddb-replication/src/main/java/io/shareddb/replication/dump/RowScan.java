@@ -91,7 +91,7 @@ public final class RowScan implements AutoCloseable {
     public boolean next() throws IOException {
         if (bytes >= nextReport) {
             nextReport = bytes + REPORT_BYTES;
-            workspace.report("reads " + table.database() + "." + table.name());
+            workspace.report("reading " + table.database() + "." + table.name());
         }
         if (cursor == null || !cursor.next(row)) {
             return false;

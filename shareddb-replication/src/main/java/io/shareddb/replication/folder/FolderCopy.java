@@ -88,7 +88,8 @@ public final class FolderCopy {
                     return FileVisitResult.CONTINUE;
                 }
                 if (!attributes.isRegularFile()) {
-                    throw new IOException(file + " is no regular file (expected: nothing else among the data)");
+                    throw new IOException(
+                            file + " is not a regular file (expected: only regular files in the data directory)");
                 }
                 try (FileChannel in = FileChannel.open(file, StandardOpenOption.READ);
                         FileChannel out = FileChannel.open(

@@ -1,6 +1,7 @@
 package io.shareddb.replication.history;
 
 import io.shareddb.replication.archive.LogArchive;
+import io.shareddb.replication.failure.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +81,7 @@ public final class HistoryIndex {
 
     /** The next update makes it again. */
     void damaged(IndexBlock block, IOException cause) {
-        log.info("{} cannot be read and is made again: {}", block.file(), cause.toString());
+        log.info("{} cannot be read and will be recreated: {}", block.file(), FailureText.of(cause));
         drop(block);
     }
 
@@ -91,7 +92,7 @@ public final class HistoryIndex {
         try {
             Files.deleteIfExists(block.file());
         } catch (IOException e) {
-            log.warn("cannot delete {}: {}", block.file(), e.toString());
+            log.warn("cannot delete {}: {}", block.file(), FailureText.of(e));
         }
         blocks.remove(block.first());
     }

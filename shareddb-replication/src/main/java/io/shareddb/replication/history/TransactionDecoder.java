@@ -124,7 +124,7 @@ public final class TransactionDecoder {
             } else if (RowsEvent.kind(type) != null) {
                 TableMapEvent table = tables.get(RowsEvent.tableId(event, Checksum.CRC32));
                 if (table == null) {
-                    throw new MalformedPacketException("rows of a table that was not named");
+                    throw new MalformedPacketException("rows without a table map event");
                 }
                 listener.foreignKeyChecks(RowsEvent.checksForeignKeys(event, Checksum.CRC32));
                 RowsEvent.read(event, Checksum.CRC32, table, change -> listener.row(table, change));

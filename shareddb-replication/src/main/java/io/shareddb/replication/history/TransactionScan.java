@@ -123,7 +123,7 @@ final class TransactionScan {
     private void rows(ByteBuf event, RowsEvent.Kind kind, Keys keys) {
         TableMapEvent table = tables.get(RowsEvent.tableId(event, Checksum.CRC32));
         if (table == null) {
-            throw new MalformedPacketException("rows of a table that was not named");
+            throw new MalformedPacketException("rows without a table map event");
         }
         String name = table.name();
         BitSet wanted = new BitSet();

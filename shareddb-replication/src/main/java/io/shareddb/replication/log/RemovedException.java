@@ -11,7 +11,7 @@ public final class RemovedException extends RuntimeException {
 
     /** @param why goes on after the node's id */
     public RemovedException(NodeId node, String why) {
-        super(node + " " + why + " (to join again as a new node: stop it, empty its data directory, start it)");
+        super(node + " " + why + " (to rejoin as a new node: stop it, empty its data directory, and start it)");
         this.why = why;
     }
 

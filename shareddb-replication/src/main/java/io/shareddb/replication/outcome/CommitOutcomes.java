@@ -98,7 +98,7 @@ public final class CommitOutcomes {
     public CompletionStage<CommitOutcome> resolve(TransactionToken token) {
         Opening opening = writable().orElse(null);
         if (opening == null) {
-            return CompletableFuture.completedFuture(CommitOutcome.pending("the leader changes"));
+            return CompletableFuture.completedFuture(CommitOutcome.pending("the leader is changing"));
         }
         TrackedTransaction transaction = tracked.get(token);
         if (transaction != null) {
@@ -112,13 +112,14 @@ public final class CommitOutcomes {
                 .thenApplyAsync(end -> search(token, end, decided), readers)
                 .exceptionally(failure -> {
                     log.debug("no outcome of a transaction after {}: {}", token.afterSeq(), failure.toString());
-                    return CommitOutcome.pending("the leader is busy, reaches no majority, or cannot read its log");
+                    return CommitOutcome.pending("the leader is busy, has no quorum, or cannot read its Raft log");
                 });
     }
 
     private CommitOutcome search(TransactionToken token, long end, boolean decided) {
         if (archive.leaderOf(token.epoch()).filter(token::isFrom).isEmpty() || token.afterSeq() > end) {
-            return CommitOutcome.unknown("the token is damaged, of another cluster, or older than the log");
+            return CommitOutcome.unknown(
+                    "the commit token is damaged, belongs to another cluster, or is older than the Raft log");
         }
         long oldest = history.first();
         long from = Math.max(oldest, Objects.requireNonNullElse(searches.remove(token), token.afterSeq() + 1));
@@ -127,7 +128,7 @@ public final class CommitOutcomes {
             search = history.findMarker(token.marker(), from, end);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return CommitOutcome.pending("the leader stops");
+            return CommitOutcome.pending("the leader is stopping");
         }
         if (search.found()) {
             return CommitOutcome.committed(search.seq());
@@ -137,10 +138,12 @@ public final class CommitOutcomes {
                 searches.clear();
             }
             searches.put(token, search.seq());
-            return CommitOutcome.pending("the log is searched up to transaction " + search.seq() + " of " + end);
+            return CommitOutcome.pending(
+                    "the Raft log has been searched up to transaction " + search.seq() + " of " + end);
         }
         if (token.afterSeq() + 1 < oldest) {
-            return CommitOutcome.unknown("the token is older than the log, which begins at transaction " + oldest);
+            return CommitOutcome.unknown(
+                    "the commit token is older than the Raft log, which starts at transaction " + oldest);
         }
         return decided ? CommitOutcome.ROLLED_BACK : CommitOutcome.pending("the engine has not answered the COMMIT");
     }

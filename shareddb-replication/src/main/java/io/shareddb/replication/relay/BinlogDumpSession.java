@@ -102,7 +102,7 @@ final class BinlogDumpSession implements Runnable {
             if (place == null) {
                 return;
             }
-            log.info("feeds the engine: position='{}' from seq={}", from.text(), place.nextSeq());
+            log.info("streaming the binlog to the engine: position='{}' from seq={}", from.text(), place.nextSeq());
             try (TransactionCursor cursor = archive.read(place.nextSeq())) {
                 feed(cursor, new EventStream(out, dialect), out);
             }
@@ -110,7 +110,7 @@ final class BinlogDumpSession implements Runnable {
             log.debug("the engine's connection ended", e);
         } catch (RuntimeException e) {
             if (isOpen()) {
-                log.error("cannot feed the engine from position '{}'", from.text(), e);
+                log.error("cannot stream the binlog to the engine from position '{}'", from.text(), e);
             }
         } finally {
             channel.close();
@@ -145,7 +145,7 @@ final class BinlogDumpSession implements Runnable {
             more.cancel(false);
             log.debug("the engine waits for the history to reach its position '{}'", from.text());
         } catch (ExecutionException e) {
-            throw new IllegalStateException("cannot wait for the history", e.getCause());
+            throw new IllegalStateException("cannot wait for the transaction history", e.getCause());
         }
     }
 
@@ -153,9 +153,9 @@ final class BinlogDumpSession implements Runnable {
         String reason = place.dropped()
                 ? "transactions that this engine lacks were dropped; it must be reseeded"
                 : "this engine holds a transaction that the cluster does not have; it must be reseeded";
-        String message = "Position '" + from.text() + "' is not in the log, which ends at '"
+        String message = "Position '" + from.text() + "' is not in the Raft log, which ends at '"
                 + end.position().text() + "': " + reason;
-        log.warn("refuses to feed the engine: {}", message);
+        log.warn("refusing to stream the binlog to the engine: {}", message);
         SequenceCounter sequence = new SequenceCounter();
         sequence.set(1);
         ByteBuf packet =
@@ -261,7 +261,7 @@ final class BinlogDumpSession implements Runnable {
         long begin = System.nanoTime();
         TransactionRecord next = cursor.next(timeout);
         if (next == null && System.nanoTime() - begin < timeout.toNanos() / 2) {
-            throw new IOException("the log was closed"); // else this would turn around and around
+            throw new IOException("the Raft log was closed"); // else this would turn around and around
         }
         return next;
     }

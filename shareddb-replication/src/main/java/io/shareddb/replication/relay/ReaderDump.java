@@ -13,6 +13,7 @@ import io.shareddb.replication.archive.LogArchive;
 import io.shareddb.replication.archive.TransactionRecord;
 import io.shareddb.replication.changes.ArchiveTail;
 import io.shareddb.replication.engine.RelayDialect;
+import io.shareddb.replication.failure.FailureText;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,7 @@ public final class ReaderDump implements Runnable {
         } catch (IOException | InterruptedException e) {
             log.debug("binlog reader {} is gone", channel.remoteAddress(), e);
         } catch (RuntimeException e) { // retention has overtaken it, for one; it hears why when it comes back
-            log.warn("binlog reader {} is disconnected: {}", channel.remoteAddress(), e.toString());
+            log.warn("disconnecting binlog reader {}: {}", channel.remoteAddress(), FailureText.of(e));
         } finally {
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }

@@ -122,7 +122,7 @@ final class ReaderEvents {
     private void checkServerId(EventCursor event) {
         if (serverId(event) == request.serverId()) {
             throw ReaderStart.fatal("server_id " + request.serverId()
-                    + " occurs in the history of this cluster; give the reader another one");
+                    + " occurs in the transaction history of this cluster; give the reader a" + " different server_id");
         }
     }
 

@@ -47,7 +47,7 @@ record ReaderStart(String file, long seq, long position, Optional<EnginePosition
         try {
             return dialect.readerPosition(gtids);
         } catch (IllegalArgumentException e) {
-            throw fatal("the GTID position is malformed, or of another kind of engine");
+            throw fatal("the GTID position is malformed, or comes from another engine family");
         }
     }
 
@@ -64,7 +64,7 @@ record ReaderStart(String file, long seq, long position, Optional<EnginePosition
                 return place.nextSeq();
             }
             if (place.nextSeq() <= end.seq()) {
-                throw fatal("the GTID position is no point in the history of this cluster");
+                throw fatal("the GTID position is not in the transaction history of this cluster");
             }
             Duration left = Duration.ofNanos(deadline - System.nanoTime());
             if (left.isNegative() || !ArchiveTail.await(archive, end.seq() + 1, left)) {
@@ -74,8 +74,8 @@ record ReaderStart(String file, long seq, long position, Optional<EnginePosition
     }
 
     private static SqlException dropped(LogArchive archive) {
-        return fatal("the log of this node begins with transaction " + archive.firstSeq()
-                + ", and the reader lacks earlier ones; try another node, or start from a new dump");
+        return fatal("the transaction history of this node starts at transaction " + archive.firstSeq()
+                + ", and the reader needs earlier ones; try another node, or start from a new dump");
     }
 
     /** Replicas try again after this one. */
@@ -83,8 +83,8 @@ record ReaderStart(String file, long seq, long position, Optional<EnginePosition
         return new SqlException(new ErrPacket(
                 1290,
                 "HY000",
-                "the position is not in the log of this node, which ends with transaction "
-                        + archive.committed().seq() + "; try again, or on another node"));
+                "the position is not in the transaction history of this node, which ends at transaction "
+                        + archive.committed().seq() + "; try again, or use another node"));
     }
 
     /** Replicas stop after this one. */

@@ -107,7 +107,7 @@ final class ReplicaConnection extends ChannelInboundHandlerAdapter {
                     .forEach(ctx::write);
             ctx.flush();
         } else if (reply instanceof ReplicaSession.Refused refused) {
-            log.warn("does not know what the engine asks: {}", sql);
+            log.warn("the engine sent an unsupported query to the binlog server: {}", sql);
             ctx.writeAndFlush(new ErrPacket(refused.number(), "HY000", refused.message()));
         } else {
             ctx.writeAndFlush(OkPacket.of(ServerStatus.AUTOCOMMIT));

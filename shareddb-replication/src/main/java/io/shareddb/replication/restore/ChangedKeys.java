@@ -42,7 +42,7 @@ final class ChangedKeys {
             low[slot] = keyLow;
             existed.set(slot, before);
         } else if (exists.get(slot) != before) {
-            throw new NotInvertibleException("the log lacks a change of a row");
+            throw new NotInvertibleException("a row change is missing from the transaction history");
         }
         exists.set(slot, !before);
         balance[slot] += before ? -rowHash : rowHash;

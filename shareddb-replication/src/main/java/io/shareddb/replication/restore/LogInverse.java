@@ -66,7 +66,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     @Override
     public void statement(TransactionOverview.LoggedStatement statement) {
         if (!HARMLESS.matcher(statement.text()).lookingAt()) {
-            throw new NotInvertibleException("a definition has changed, or logged rows were rolled back");
+            throw new NotInvertibleException("the schema has changed, or logged rows were rolled back");
         }
     }
 
@@ -145,7 +145,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     List<TableChange> addTo(RowPatch patch, BulkConnection live) throws IOException {
         List<TableChange> changes = new ArrayList<>();
         for (Restored table : restored()) {
-            workspace.report("inverts the changes of the " + table.table().label());
+            workspace.report("undoing the changes to the " + table.table().label());
             try (RowPatch.Table rows = patch.add(table.key());
                     Row first = newRow(table);
                     Row present = newRow(table)) {

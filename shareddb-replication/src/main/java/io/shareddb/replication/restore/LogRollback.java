@@ -85,11 +85,11 @@ public final class LogRollback {
         if (hasTriggers) {
             transaction.dropTriggers(triggers);
         } else if (!triggers.isEmpty()) {
-            throw new NotInvertibleException("a table with triggers has changed at the last moment");
+            throw new NotInvertibleException("a table with triggers changed while the restore was prepared");
         }
         List<TableChange> tables = inverse.addTo(patch, transaction.session());
         if (patch.apply(transaction.session()) > 0) {
-            throw new NotInvertibleException("the engine warns of values from the log");
+            throw new NotInvertibleException("the engine reported warnings for values from the transaction history");
         }
         return transaction.commit(triggers.stream().map(RestoreStep::create).toList(), tables, List.of());
     }
@@ -103,7 +103,7 @@ public final class LogRollback {
     private void readToTheEnd(LogInverse inverse) throws IOException {
         long end = archive.committed().seq();
         while (readSeq < end) {
-            workspace.report("reads the log");
+            workspace.report("reading the transaction history");
             try {
                 CompletableFuture.runAsync(
                                 () -> readSome(inverse, end), task -> new Thread(task, "log-inverse").start())
@@ -119,7 +119,7 @@ public final class LogRollback {
             for (long stop = readBytes + REPORT_BYTES; readSeq < end && readBytes < stop; readSeq++) {
                 TransactionRecord next = cursor.next(READ_LIMIT);
                 if (next == null || next.seq() != readSeq + 1) {
-                    throw new NotInvertibleException("the log lacks transaction " + (readSeq + 1));
+                    throw new NotInvertibleException("the transaction history lacks transaction " + (readSeq + 1));
                 }
                 readBytes += next.eventBytes();
                 if (readBytes > MAX_LOG_BYTES || !TransactionDecoder.read(next, Long.MAX_VALUE, inverse)) {

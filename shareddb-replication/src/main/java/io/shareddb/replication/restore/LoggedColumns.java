@@ -87,7 +87,7 @@ record LoggedColumns(Columns columns, List<Integer> positions) {
 
     private static byte[] bytes(Object value, String type) {
         if (value.equals(RowValue.ABSENT)) {
-            throw new NotInvertibleException("the log has only a part of a row");
+            throw new NotInvertibleException("the transaction history has only part of a row");
         }
         if (value instanceof Bytes bytes) {
             return bytes.toByteArray();

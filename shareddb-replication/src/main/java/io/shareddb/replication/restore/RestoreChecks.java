@@ -50,12 +50,13 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
                     plan.source().find(object).map(SchemaObject::sql).flatMap(Account::definerOf);
             Account.definerOf(object.sql())
                     .filter(definer -> !original.equals(Optional.of(definer)))
-                    .ifPresent(definer -> checks.warnings.add(
-                            "Definitions whose definer does not exist here get " + definer.quoted() + "."));
+                    .ifPresent(definer ->
+                            checks.warnings.add("Objects whose definer does not exist in this cluster get the definer "
+                                    + definer.quoted() + "."));
         }
         plan.created().stream()
                 .filter(SchemaObject::hasUnknownState)
-                .forEach(event -> checks.warnings.add("The " + event.label() + " is restored disabled."));
+                .forEach(event -> checks.warnings.add("The " + event.label() + " is restored in the disabled state."));
         plan.source().objects().stream()
                 .filter(view -> view.isInvalidView() && plan.scope().has(view))
                 .forEach(view ->
@@ -76,7 +77,7 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
         Account.definerOf(object.sql())
                 .filter(definer -> object.kind() != Kind.TABLE && !accounts.contains(definer))
                 .ifPresent(definer -> obstacles.add("The definer " + definer.quoted()
-                        + " does not exist. Create that account with its rights first."));
+                        + " does not exist. Create that account with its privileges first."));
         policy.refuse(object.sql(), !object.settings().contains("NO_BACKSLASH_ESCAPES"))
                 .ifPresent(refusal -> obstacles.add(
                         "The " + object.label() + " uses " + refusal.statement() + ": " + refusal.reason() + "."));
@@ -102,9 +103,9 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
 
     private void checkTable(SchemaObject table, RestorePlan plan) {
         if (LOST_CHARACTER.matcher(table.sql()).find()) {
-            warnings.add(
-                    "The " + table.label()
-                            + " has a question mark in a label or a default. If that was an emoji, mend it with ALTER TABLE afterwards.");
+            warnings.add("The " + table.label()
+                    + " has a question mark in a label or a default. If that was an emoji, correct it with"
+                    + " ALTER TABLE afterwards.");
         }
         FOREIGN_KEY.matcher(table.sql()).results().forEach(key -> plan.live().objects(Kind.TABLE).stream()
                 .filter(other -> other.database().equals(table.database())
@@ -127,7 +128,7 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
                             + " refers to it. Restore both, or drop that foreign key.");
                 } else if (refers(other, table) || refers(table, other)) {
                     warnings.add("A foreign key joins the " + table.label() + " and the " + other.label()
-                            + ", which is not restored. Rows may lose their parents.");
+                            + ", which is not restored. Child rows may lose their parent rows.");
                 }
             }
         }

@@ -9,8 +9,8 @@ public final class RestoreException extends IOException {
     /** What became of the data. */
     public enum Outcome {
         NOT_APPLIED("Nothing was changed."),
-        UNKNOWN("The restore took place wholly or not at all; a new preview tells which."),
-        APPLIED("The restore is committed, and the leader completes it."),
+        UNKNOWN("The restore was applied either completely or not at all; a new dry run shows which."),
+        APPLIED("The restore is committed, and the leader will complete it."),
         INCOMPLETE("Everything else is restored.");
 
         private final String sentence;

@@ -100,7 +100,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
         for (List<@Nullable String> row : session.rows("SELECT * FROM " + TABLE + " ORDER BY number FOR UPDATE")) {
             String sql = String.valueOf(row.get(3));
             if (!failures.isEmpty() && sql.startsWith(Staging.DROP)) {
-                failures.add("the staged tables stay in " + Staging.PREFIX + sql.substring(Staging.DROP.length()));
+                failures.add("the staged tables remain in " + Staging.PREFIX + sql.substring(Staging.DROP.length()));
                 continue;
             }
             try {
@@ -109,7 +109,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
                 if (isTransient(e)) {
                     throw e;
                 }
-                log.warn("a step of a restore is passed over: repeated={} error={}", repeated, e.errorCode());
+                log.warn("skipping a restore step: repeated={} error={}", repeated, e.errorCode());
                 if (!repeated || !ALREADY_DONE.contains(e.errorCode())) {
                     failures.add(String.valueOf(e.getMessage()));
                     // A staged table may be the only copy now, so no leader may drop it.
@@ -132,7 +132,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
             if (e.errorCode() != LOCK_WAIT_TIMEOUT) {
                 throw e;
             }
-            log.warn("a client holds up a restore, so the connections of clients to the engine are ended");
+            log.warn("a client is blocking a restore; closing all client connections to the engine");
             try (AdminSession direct = AdminSession.open(engine.administration(), Engine.SILENCE)) {
                 Sessions.end(direct, Sessions.CLIENTS);
             }

@@ -70,7 +70,7 @@ public record RestoreTarget(
             }
             if (!"local"
                     .equals(session.rows("SELECT @@shareddb_last_engine").get(0).get(0))) {
-                throw new EngineException("another node leads now");
+                throw new EngineException("another node is the leader now");
             }
             session.execute("SET innodb_strict_mode=0, lock_wait_timeout=" + LOCK_WAIT_SECONDS + ", autocommit="
                     + (autocommit ? 1 : 0));

@@ -87,7 +87,7 @@ final class RestoreTransaction {
             awaitLocks(("LOCK TABLES " + String.join(" WRITE, ", tables) + " WRITE").getBytes(StandardCharsets.UTF_8));
         }
         if (!plan.live().isCurrent(target.engine().administration(), plan.affectedTables())) {
-            throw new EngineException("a definition changed while the restore waited for its tables; try again");
+            throw new EngineException("the schema changed while the restore waited for its tables; try again");
         }
         undoSeq = target.committedSeq().getAsLong();
     }
@@ -96,7 +96,7 @@ final class RestoreTransaction {
     private void awaitLocks(byte[] sql) throws IOException {
         session().execute("SET lock_wait_timeout=" + ATTEMPT_SECONDS);
         for (int attempt = 1; ; attempt++) {
-            workspace.report("waits for open transactions");
+            workspace.report("waiting for open transactions");
             try {
                 session()
                         .execute(
@@ -138,7 +138,7 @@ final class RestoreTransaction {
             if (!failures.isEmpty()) {
                 outcome = Outcome.INCOMPLETE;
                 throw new EngineException(
-                        String.join("; ", failures) + "; a rollback to " + undoSeq + " undoes the restore");
+                        String.join("; ", failures) + "; to undo the restore, restore to transaction " + undoSeq);
             }
         }
         return new RestoreResult(undoSeq, target.committedSeq().getAsLong(), tables, definitions);

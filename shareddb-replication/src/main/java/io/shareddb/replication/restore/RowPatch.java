@@ -76,7 +76,7 @@ final class RowPatch implements AutoCloseable {
             for (Spool part : List.of(deletes, replacements)) {
                 SqlScript script = new SqlScript(part.read(0));
                 while (script.next(statement)) {
-                    workspace.report("changes rows");
+                    workspace.report("changing rows");
                     warnings += live.execute(statement.read(0), statement.size(), "a change of rows")
                             .orElseThrow()
                             .warnings();

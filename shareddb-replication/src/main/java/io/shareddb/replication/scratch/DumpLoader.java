@@ -94,7 +94,7 @@ public final class DumpLoader {
                 connection.execute(cluster.get().sessionSettings());
             }
             while (script.next(statement)) {
-                workspace.report("loads the dump into a scratch engine");
+                workspace.report("loading the dump into a scratch engine");
                 try {
                     if (admit(connection, statement, script.line())) {
                         execute(connection, statement, database)
@@ -127,7 +127,7 @@ public final class DumpLoader {
                     + (trusted || script.isOwnDump()
                             ? " invalid triggers"
                             : " statements about accounts, settings or system tables")
-                    + " were passed over, the first of them on the lines " + passedOverLines + ".");
+                    + " were skipped, the first of them on lines " + passedOverLines + ".");
         }
         return warnings.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", warnings));
     }

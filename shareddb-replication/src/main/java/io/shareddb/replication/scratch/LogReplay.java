@@ -56,13 +56,13 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
             engine.follow(relay.address(), family.position(from));
             scratch.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
             while (!engine.awaitApplied(to, LOOK)) {
-                workspace.report("replays the log up to transaction " + toSeq);
+                workspace.report("replaying the transaction history up to transaction " + toSeq);
                 sent.accept(relay.served());
                 EngineState state = applier.state();
                 if (!state.following()) {
-                    throw new EngineException(
-                            "cannot replay the log after " + state.applied().text() + ": "
-                                    + state.followError().orElse("the applier stopped"));
+                    throw new EngineException("cannot replay the transaction history after "
+                            + state.applied().text() + ": "
+                            + state.followError().orElse("the applier stopped"));
                 }
             }
             engine.stopFollowing();
@@ -101,7 +101,7 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
             return states;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new EngineException("interrupted while the states of events were read", e);
+            throw new EngineException("interrupted while reading the status of scheduled events", e);
         }
     }
 

@@ -18,6 +18,7 @@ import io.shareddb.replication.engine.managed.ManagedEngine;
 import io.shareddb.replication.engine.managed.ManagedEngineConfig;
 import io.shareddb.replication.engine.sql.AdminSession;
 import io.shareddb.replication.engine.sql.Quoting;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.folder.Folders;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -188,7 +189,7 @@ public final class ScratchEngine implements AutoCloseable {
             engine.close();
             Folders.delete(directory);
         } catch (IOException | EngineException e) {
-            log.warn("{} stays until the next start: {}", directory, e.toString());
+            log.warn("cannot delete {}; it remains until the next start: {}", directory, FailureText.of(e));
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -53,7 +53,7 @@ public final class AtomicFile {
             file.read(bytes, 0);
             bytes.flip();
             if (bytes.remaining() != size || bytes.getInt() != MAGIC) {
-                throw corrupt("it does not begin as it should");
+                throw corrupt("its header is invalid");
             }
             int checksum = bytes.getInt();
             if (checksum(bytes.duplicate()) != checksum) {

@@ -41,8 +41,8 @@ public final class DirectoryDisk implements Disk {
         FileLock lock = tryLock(channel);
         if (lock == null) {
             channel.close();
-            throw new IOException("log directory " + directory + " is in use by another process (file '" + LOCK
-                    + "' in it is locked); one node uses one directory");
+            throw new IOException("Raft log directory " + directory + " is in use by another process (its file '" + LOCK
+                    + "' is locked); give each node its own DATA_DIR");
         }
         return new DirectoryDisk(directory, channel, lock);
     }

@@ -61,7 +61,7 @@ public final class MarkerStore {
         try {
             return new MarkerStore(file, file.read().map(MarkerStore::decode));
         } catch (BufferUnderflowException e) {
-            throw new LogCorruptException(disk.describe() + "/" + NAME + " ends too early", e);
+            throw new LogCorruptException(disk.describe() + "/" + NAME + " is truncated", e);
         }
     }
 

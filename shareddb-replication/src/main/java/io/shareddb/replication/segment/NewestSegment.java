@@ -50,7 +50,7 @@ final class NewestSegment {
         Optional<ByteBuffer> content = file.read();
         if (content.isPresent()
                 && (content.get().remaining() != BYTES || content.get().getShort(0) != VERSION)) {
-            throw new LogCorruptException(disk.describe() + "/" + NAME + " is not what this version writes");
+            throw new LogCorruptException(disk.describe() + "/" + NAME + " has an unsupported format");
         }
         return new NewestSegment(file, content.map(in -> new State(in.getLong(2), in.getLong(10))));
     }

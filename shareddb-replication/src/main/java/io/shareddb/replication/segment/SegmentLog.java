@@ -256,8 +256,8 @@ public final class SegmentLog implements AutoCloseable {
             before = scanner.peek(segment.writtenEnd);
         }
         if (before == null || before.index() != index - 1) {
-            throw new LogCorruptException("cannot cut from entry " + index + ": entry " + (index - 1)
-                    + " is not to be found in " + describe(segment));
+            throw new LogCorruptException("cannot truncate from entry " + index + ": entry " + (index - 1)
+                    + " is missing from " + describe(segment));
         }
         scanner.skip(before);
         try (LogFile file = disk.open(segment.name)) {
@@ -337,7 +337,7 @@ public final class SegmentLog implements AutoCloseable {
     public LogRecord read(long index) throws IOException {
         LogRecord entry = new SegmentReader(this, index, true).next();
         if (entry == null) {
-            throw new IllegalStateException("entry " + index + " is not there; the last one is " + writtenIndex);
+            throw new IllegalStateException("entry " + index + " does not exist; the last entry is " + writtenIndex);
         }
         return entry;
     }

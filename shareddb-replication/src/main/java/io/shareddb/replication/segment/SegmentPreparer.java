@@ -1,5 +1,6 @@
 package io.shareddb.replication.segment;
 
+import io.shareddb.replication.failure.FailureText;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -65,7 +66,7 @@ final class SegmentPreparer implements AutoCloseable {
             made = create(segmentBytes);
         } catch (IOException e) {
             // Only an optimisation failed; when the file is needed it is made again, and that failure counts.
-            log.warn("cannot make a segment file ahead of its use in {}: {}", disk.describe(), e.toString());
+            log.warn("cannot create a segment file in advance in {}: {}", disk.describe(), FailureText.of(e));
         }
         synchronized (this) {
             busy = false;
@@ -132,7 +133,7 @@ final class SegmentPreparer implements AutoCloseable {
         try {
             return create(segmentBytes);
         } catch (IOException e) {
-            log.warn("cannot fill a segment file before its use in {}: {}", disk.describe(), e.toString());
+            log.warn("cannot preallocate a segment file in {}: {}", disk.describe(), FailureText.of(e));
             return create(0);
         }
     }

@@ -1,5 +1,6 @@
 package io.shareddb.replication.segment;
 
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.log.LogCorruptException;
 import java.io.EOFException;
 import java.io.IOException;
@@ -51,7 +52,7 @@ public final class SegmentReader {
                 throw e; // too many open files, for example, says nothing about the content
             }
             throw new LogCorruptException(
-                    "cannot read entry " + nextIndex + " in " + log.describe(current) + ": " + e, e);
+                    "cannot read entry " + nextIndex + " in " + log.describe(current) + ": " + FailureText.of(e), e);
         }
     }
 
@@ -74,7 +75,9 @@ public final class SegmentReader {
             if (header == null || header.index() > nextIndex) {
                 throw new LogCorruptException("cannot read entry " + nextIndex + " at offset " + scan.offset() + " of "
                         + log.describe(current) + ": "
-                        + (header == null ? "no intact record there" : "entry " + header.index() + " is there"));
+                        + (header == null
+                                ? "no intact record at that offset"
+                                : "found entry " + header.index() + " instead"));
             }
             if (header.index() == nextIndex) {
                 LogRecord entry = new LogRecord(header.index(), header.term(), header.kind(), scan.payload(header));
@@ -88,6 +91,6 @@ public final class SegmentReader {
 
     private IllegalStateException deleted(@Nullable Throwable cause) {
         return new IllegalStateException(
-                "entry " + nextIndex + " was deleted; the log begins at " + log.firstIndex(), cause);
+                "entry " + nextIndex + " was deleted; the Raft log starts at " + log.firstIndex(), cause);
     }
 }

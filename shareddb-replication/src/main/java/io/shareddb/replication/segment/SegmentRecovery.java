@@ -82,7 +82,7 @@ final class SegmentRecovery {
         boolean tailClean = firsts.isEmpty() || read(firsts);
         if (!firsts.isEmpty() && lastIndex < base.index()) {
             if (!replaced) {
-                throw new LogCorruptException("the log in " + disk.describe() + " ends at entry " + lastIndex
+                throw new LogCorruptException("the Raft log in " + disk.describe() + " ends at entry " + lastIndex
                         + ", but was on disk up to entry " + base.index());
             }
             erase();
@@ -111,7 +111,7 @@ final class SegmentRecovery {
         }
         String file = disk.describe() + "/" + Segment.name(known.firstIndex());
         if (!firsts.contains(known.firstIndex())) {
-            throw new LogCorruptException(file + " is missing: the log went on in it");
+            throw new LogCorruptException(file + " is missing: it holds the end of the Raft log");
         }
         long size = size(known.firstIndex());
         if (size < known.bytes()) {
@@ -123,7 +123,11 @@ final class SegmentRecovery {
     /** The database was copied from another node at {@code base}: what lies here ends before that. */
     private void erase() throws IOException {
         newest.save(NewestSegment.State.NONE);
-        log.info("deleting the log in {}: it ends at entry {} and is replaced at {}", disk.describe(), lastIndex, base);
+        log.info(
+                "deleting the Raft log in {}: it ends at entry {} and is replaced at {}",
+                disk.describe(),
+                lastIndex,
+                base);
         for (Segment segment : segments.values()) {
             handles.drop(segment.name);
             disk.delete(segment.name);
@@ -149,7 +153,7 @@ final class SegmentRecovery {
             segments.put(firsts.get(i), new Segment(header, (int) size, null));
         }
         if (firsts.get(0) > base.index() + 1) {
-            throw new LogCorruptException("the log in " + disk.describe() + " begins at entry " + firsts.get(0)
+            throw new LogCorruptException("the Raft log in " + disk.describe() + " starts at entry " + firsts.get(0)
                     + ", but entries after " + base.index() + " are needed");
         }
         boolean clean = true;
@@ -230,7 +234,7 @@ final class SegmentRecovery {
             }
         }
         log.info(
-                "cutting a torn tail from offset {} of {}/{}: the log ends at entry {}",
+                "truncating an incomplete write at offset {} of {}/{}: the Raft log ends at entry {}",
                 end,
                 disk.describe(),
                 segment.name,
@@ -280,7 +284,7 @@ final class SegmentRecovery {
         SegmentHeader header = SegmentHeader.read(bytes.flip()).orElse(null);
         if (header == null || header.firstIndex() != firstIndex) {
             throw new LogCorruptException(
-                    disk.describe() + "/" + Segment.name(firstIndex) + " does not begin as a segment should");
+                    disk.describe() + "/" + Segment.name(firstIndex) + " has an invalid segment header");
         }
         return header;
     }

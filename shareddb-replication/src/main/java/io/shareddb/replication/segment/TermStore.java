@@ -63,7 +63,7 @@ public final class TermStore {
         try {
             return new TermStore(file, file.read().map(TermStore::decode));
         } catch (BufferUnderflowException e) {
-            throw new LogCorruptException(disk.describe() + "/" + NAME + " ends too early", e);
+            throw new LogCorruptException(disk.describe() + "/" + NAME + " is truncated", e);
         }
     }
 

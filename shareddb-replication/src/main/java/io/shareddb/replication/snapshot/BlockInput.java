@@ -26,7 +26,7 @@ final class BlockInput {
         this.in = new DataInputStream(in);
         byte[] expected = magic.getBytes(StandardCharsets.US_ASCII);
         if (!Arrays.equals(this.in.readNBytes(expected.length), expected)) {
-            throw new SnapshotFormatException("this is no " + what);
+            throw new SnapshotFormatException("the data is not a " + what);
         }
         try {
             int found = this.in.readUnsignedShort();
@@ -34,7 +34,7 @@ final class BlockInput {
                 throw new SnapshotFormatException(what + " version " + found + " (expected: " + version + ")");
             }
         } catch (EOFException e) {
-            throw new SnapshotFormatException(what + " is cut off in its first bytes", e);
+            throw new SnapshotFormatException(what + " is truncated in its header", e);
         }
     }
 
@@ -63,7 +63,7 @@ final class BlockInput {
             plainBytes += plainLength;
             return inflate(compressed, plainLength);
         } catch (EOFException e) {
-            throw new SnapshotFormatException("copy is cut off after " + plainBytes + " bytes", e);
+            throw new SnapshotFormatException("copy is truncated after " + plainBytes + " bytes", e);
         }
     }
 

@@ -16,7 +16,7 @@ public final class FilesReader {
     private final BlockInput in;
 
     public FilesReader(InputStream in) throws IOException {
-        this.in = new BlockInput(in, FilesWriter.MAGIC, FilesWriter.VERSION, "copy of files");
+        this.in = new BlockInput(in, FilesWriter.MAGIC, FilesWriter.VERSION, "file copy");
     }
 
     /**
@@ -33,11 +33,11 @@ public final class FilesReader {
                     return FilesHeader.read(block);
                 }
                 if (type != FilesWriter.WAITING) {
-                    throw new SnapshotFormatException("copy of files has no header");
+                    throw new SnapshotFormatException("file copy has no header");
                 }
                 waiting.accept(block.readDouble());
             } catch (EOFException e) {
-                throw new SnapshotFormatException("a block of the copy's beginning ends too soon", e);
+                throw new SnapshotFormatException("a header block of the copy is truncated", e);
             }
         }
     }
@@ -65,7 +65,7 @@ public final class FilesReader {
                     byte[] bytes = block.readAllBytes();
                     if (offset < 0 || offset > file.bytes() - bytes.length) {
                         throw new SnapshotFormatException("piece at " + offset + " of " + bytes.length
-                                + " bytes is not of " + file.name() + ", which has " + file.bytes());
+                                + " bytes lies outside " + file.name() + ", whose size is " + file.bytes());
                     }
                     target.seek(offset);
                     target.write(bytes);
@@ -74,13 +74,13 @@ public final class FilesReader {
                     type = block.read();
                 }
             } catch (EOFException e) {
-                throw new SnapshotFormatException("a block of the copy ends too soon", e);
+                throw new SnapshotFormatException("a block of the copy is truncated", e);
             }
             done += file.bytes();
             progress.at(done);
         }
         if (type != FilesWriter.END || block.available() != Long.BYTES || block.readLong() != done) {
-            throw new SnapshotFormatException("the copy's end does not fit its beginning");
+            throw new SnapshotFormatException("the end of the copy does not match its header");
         }
     }
 
@@ -106,8 +106,8 @@ public final class FilesReader {
                 return path;
             }
         } catch (InvalidPathException e) {
-            throw new SnapshotFormatException("'" + name + "' is no name of a file", e);
+            throw new SnapshotFormatException("'" + name + "' is not a valid file name", e);
         }
-        throw new SnapshotFormatException("'" + name + "' is not inside of the copy");
+        throw new SnapshotFormatException("'" + name + "' is outside the copy");
     }
 }

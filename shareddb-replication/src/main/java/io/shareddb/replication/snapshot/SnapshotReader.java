@@ -20,7 +20,7 @@ public final class SnapshotReader {
         try {
             return SnapshotFrame.read(new DataInputStream(new ByteArrayInputStream(plain)));
         } catch (EOFException e) {
-            throw new SnapshotFormatException("frame of " + plain.length + " bytes ends too soon", e);
+            throw new SnapshotFormatException("frame of " + plain.length + " bytes is truncated", e);
         }
     }
 

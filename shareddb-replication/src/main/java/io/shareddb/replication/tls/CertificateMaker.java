@@ -101,7 +101,7 @@ public final class CertificateMaker {
             var signer = new JcaContentSignerBuilder("SHA256withECDSA").build(issuerKey);
             return new JcaX509CertificateConverter().getCertificate(builder.build(signer));
         } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-            throw new IllegalStateException("cannot make a certificate for " + content.name(), e);
+            throw new IllegalStateException("cannot create a certificate for " + content.name(), e);
         }
     }
 }

@@ -136,7 +136,7 @@ public final class NodeTls {
             context.init(new KeyManager[] {keys}, new TrustManager[] {new PeerTrust(anchors)}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JVM cannot do TLS 1.3", e);
+            throw new IllegalStateException("this JVM does not support TLS 1.3", e);
         }
     }
 
@@ -202,7 +202,7 @@ public final class NodeTls {
             return refusesUs(message);
         }
         if (message.contains("SSL message") || message.startsWith("not an SSL/TLS record")) {
-            return "it does not speak TLS: it is no node, or has CLUSTER_TLS=off";
+            return "it does not use TLS: it is not a Shared DB node, or has CLUSTER_TLS=off";
         }
         if (message.startsWith("Empty client certificate chain")) {
             return "it has no certificate: " + advice;
@@ -212,7 +212,7 @@ public final class NodeTls {
 
     /** Why there is no connection with a peer that refuses this node's certificate, as of the peer. */
     public String refusesUs(String how) {
-        return "it refuses our certificate (" + how + "): " + advice;
+        return "it rejects this node's certificate (" + how + "): " + advice;
     }
 
     /** All that a message may name of this: nothing of keys. */

@@ -68,9 +68,9 @@ final class PeerTrust extends X509ExtendedTrustManager {
             return "expired at " + wrong.getNotAfter().toInstant();
         }
         if (e.getReason() == BasicReason.NOT_YET_VALID) {
-            return "is valid from " + wrong.getNotBefore().toInstant() + " only";
+            return "is not valid before " + wrong.getNotBefore().toInstant();
         }
-        return "is not vouched for by " + names() + " (" + e.getMessage() + ")";
+        return "is not signed by " + names() + " (" + e.getMessage() + ")";
     }
 
     private String names() {

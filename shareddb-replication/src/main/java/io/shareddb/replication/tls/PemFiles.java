@@ -34,7 +34,7 @@ public final class PemFiles {
             }
             return found;
         } catch (CertificateException e) {
-            throw new IOException(file + " is no file of certificates: " + e.getMessage(), e);
+            throw new IOException(file + " is not a certificate file: " + e.getMessage(), e);
         }
     }
 
@@ -55,7 +55,7 @@ public final class PemFiles {
                     return converter.getPrivateKey(info);
                 }
             }
-            throw new IOException(file + " holds no private key without a password (expected: PEM, BEGIN PRIVATE KEY)");
+            throw new IOException(file + " holds no unencrypted private key (expected: PEM, BEGIN PRIVATE KEY)");
         }
     }
 }

@@ -306,7 +306,7 @@ class DefinitionIT {
                     "ALTER IGNORE TABLE late ADD UNIQUE (n)")) {
                 run(session, "SET @s = " + Quoting.string(open));
                 assertThatThrownBy(() -> define(fixture, session, call), "%s: %s", call, open)
-                        .hasMessageContaining("send it as a statement of its own");
+                        .hasMessageContaining("send it as a separate statement");
             }
             for (String exact : List.of(
                     "ALTER TABLE late ADD COLUMN serial CHAR(20) DEFAULT 'ä@b' COMMENT 'UUID()', AUTO_INCREMENT = 5",

@@ -74,7 +74,7 @@ class FileCopyIT {
             fixture.awaitApplied(follower);
             assertThatThrownBy(() -> write(leader, directory.resolve("none")))
                     .isInstanceOf(EngineException.class)
-                    .hasMessageContaining("follows");
+                    .hasMessageContaining("follower's engine");
             assertThat(directory.resolve("none")).isEmptyFile();
 
             Path copy = directory.resolve("copy");
@@ -92,7 +92,7 @@ class FileCopyIT {
             run(leader, "CREATE TABLE shop.old(id INT PRIMARY KEY) ENGINE=MyISAM", "INSERT INTO shop.old VALUES (1)");
             fixture.awaitApplied(follower);
             if (EngineUnderTest.isMySql()) {
-                assertThatThrownBy(() -> write(follower, copy)).hasMessageContaining("not in InnoDB");
+                assertThatThrownBy(() -> write(follower, copy)).hasMessageContaining("not an InnoDB table");
             } else {
                 write(follower, copy);
             }
@@ -168,7 +168,7 @@ class FileCopyIT {
     private static EnginePosition load(TestEngine target, Path copy) throws Exception {
         FileCopies files = target.process().files().orElseThrow();
         EnginePosition position = receive(files, copy);
-        assertThatThrownBy(files::install).hasMessageContaining("its engine runs");
+        assertThatThrownBy(files::install).hasMessageContaining("its engine is running");
         target.process().kill();
         files.install();
         assertThat(target.process().start()).as("anew").isFalse();

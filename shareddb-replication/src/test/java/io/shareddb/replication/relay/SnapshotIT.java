@@ -253,7 +253,7 @@ class SnapshotIT {
 
     private static void halfOfACopyIsNeverServed(TestEngine target, byte[] copy) throws Exception {
         assertThatThrownBy(() -> load(target, Arrays.copyOf(copy, copy.length / 2)))
-                .hasMessageContaining("cut off");
+                .hasMessageContaining("truncated");
         assertThatThrownBy(target.administration()::prepare).isInstanceOf(IncompleteCopyException.class);
         target.process().kill();
         target.process().start();

@@ -31,7 +31,7 @@ class RestoreJournalIT {
                     RestoreStep.of("RENAME TABLE " + staging + ".t TO `" + "x".repeat(65) + "`"),
                     RestoreStep.of(Staging.DROP + "0")));
 
-            assertThat(journal.execute(true)).hasSize(2).last().asString().contains("stay in " + staging);
+            assertThat(journal.execute(true)).hasSize(2).last().asString().contains("remain in " + staging);
             assertThat(engine.value("SELECT id FROM " + staging + ".t")).isEqualTo("1");
         }
     }

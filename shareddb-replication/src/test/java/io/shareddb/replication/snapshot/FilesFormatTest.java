@@ -100,7 +100,7 @@ class FilesFormatTest {
     void rowsAreNotTakenForFiles() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new SnapshotWriter(out).write(new SnapshotFrame.End(0));
-        assertThatThrownBy(() -> read(out.toByteArray())).hasMessageContaining("no copy of files");
+        assertThatThrownBy(() -> read(out.toByteArray())).hasMessageContaining("not a file copy");
     }
 
     /** A copy without the large files. */

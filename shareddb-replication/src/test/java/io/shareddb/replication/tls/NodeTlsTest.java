@@ -131,10 +131,10 @@ class NodeTlsTest {
         Outcome outcome = connect(stranger, ours);
         assertThat(stranger.explain(outcome.client().orElseThrow()).orElseThrow())
                 .startsWith("its certificate (CN=n1 of CN=shareddb authority ")
-                .contains("is not vouched for by CN=shareddb authority ")
+                .contains("is not signed by CN=shareddb authority ")
                 .endsWith("is CLUSTER_SECRET the same on all nodes?");
         assertThat(ours.explain(outcome.server().orElseThrow()).orElseThrow())
-                .startsWith("it refuses our certificate")
+                .startsWith("it rejects this node's certificate")
                 .endsWith("is CLUSTER_SECRET the same on all nodes?");
     }
 
@@ -222,7 +222,7 @@ class NodeTlsTest {
             SSLException failure = org.junit.jupiter.api.Assertions.assertThrows(
                     SSLException.class, () -> server.unwrap(in, ByteBuffer.allocate(1 << 16)));
             assertThat(ours.explain(failure))
-                    .hasValueSatisfying(why -> assertThat(why).contains("does not speak TLS"));
+                    .hasValueSatisfying(why -> assertThat(why).contains("does not use TLS"));
         }
         assertThat(ours.explain(new IOException("Connection reset"))).isEmpty();
     }
@@ -266,7 +266,7 @@ class NodeTlsTest {
         TestAuthority.Files other = new TestAuthority("Other CA", directory).files("db3", Duration.ofDays(10));
         assertThatThrownBy(() -> NodeTls.ofFiles(db1.certificate(), db1.key(), other.authority()))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("is not vouched for by CN=Other CA");
+                .hasMessageContaining("is not signed by CN=Other CA");
     }
 
     /** A client that does not mind who the server is. */

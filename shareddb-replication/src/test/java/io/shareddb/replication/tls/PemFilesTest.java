@@ -61,7 +61,8 @@ class PemFilesTest {
     @Test
     void whatAFileLacksIsSaidWithItsName() throws Exception {
         Path certificates = file("certificate.pem", "CERTIFICATE", certificate.getEncoded());
-        assertThatThrownBy(() -> PemFiles.key(certificates)).hasMessageContaining("certificate.pem holds no private");
+        assertThatThrownBy(() -> PemFiles.key(certificates))
+                .hasMessageContaining("certificate.pem holds no unencrypted private");
         Path empty = Files.writeString(directory.resolve("empty.pem"), "");
         assertThatThrownBy(() -> PemFiles.certificates(empty)).hasMessageContaining("empty.pem holds no certificate");
     }

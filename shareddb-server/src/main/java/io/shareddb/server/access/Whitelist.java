@@ -68,7 +68,7 @@ public record Whitelist(List<Block> blocks) implements ClientAddresses {
             }
         }
         if (blocks.isEmpty() && problems.isEmpty()) {
-            problems.add("is empty, so nobody could connect");
+            problems.add("is empty, so no client could connect");
         }
         if (!problems.isEmpty()) {
             throw new IllegalArgumentException("whitelist: " + String.join("; ", problems)

@@ -80,7 +80,7 @@ record ZstdCompression(int level) implements Compression {
             out.writerIndex(out.writerIndex() + to.position());
             return ended;
         } catch (ZstdException e) {
-            throw new MalformedPacketException("compressed packet is not zstd's: " + e.getMessage());
+            throw new MalformedPacketException("compressed packet is not valid zstd data: " + e.getMessage());
         } finally {
             source.release();
         }

@@ -9,6 +9,7 @@ import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.replication.engine.AccountDialect;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.sql.AccountReader;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.server.access.Accounts;
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -59,8 +60,8 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     private static final ErrPacket NO_ANSWER = new ErrPacket(
             1290,
             "HY000",
-            "cannot check the login: neither this node's engine, which knows the accounts, nor another node answers now;"
-                    + " try again, or on another node");
+            "cannot check the login: neither this node's engine nor another node is available;"
+                    + " try again, or use another node");
 
     /** Of MariaDB, of MySQL, and of both once. */
     private static final Set<String> ENDS_SESSIONS = Set.of("CONNECTION ADMIN", "CONNECTION_ADMIN", "SUPER");
@@ -152,7 +153,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         }
         return ask(user).handle((found, failure) -> {
             if (failure != null) {
-                log.warn("accounts cannot be read: {}", failure.toString());
+                log.warn("accounts cannot be read: {}", FailureText.of(failure));
                 throw new CompletionException(new SqlException(NO_ANSWER));
             }
             List<StoredAccount> stored = found.stream().map(StoredAccount::of).toList();
@@ -242,7 +243,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
         try (Connection connection = source.get().administration().getConnection()) {
             return privileges(connection, account).contains("PROCESS");
         } catch (SQLException e) {
-            log.warn("privileges cannot be read: {}", e.toString());
+            log.warn("privileges cannot be read: {}", FailureText.of(e));
             return false;
         }
     }
@@ -260,7 +261,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
                     && (rights.contains(SYSTEM_USER)
                             || !privileges(connection, owner).contains(SYSTEM_USER));
         } catch (SQLException e) {
-            log.warn("privileges cannot be read: {}", e.toString());
+            log.warn("privileges cannot be read: {}", FailureText.of(e));
             return false;
         }
     }
@@ -269,7 +270,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     public CompletionStage<Set<String>> privileges(Account account) {
         CompletableFuture<Set<String>> answer = new CompletableFuture<>();
         complete(answer, answer, executor, () -> {
-            Source source = engine.get().orElseThrow(() -> new IOException("this node's engine does not run"));
+            Source source = engine.get().orElseThrow(() -> new IOException("this node's engine is not running"));
             try (Connection connection = source.administration().getConnection()) {
                 return privileges(connection, account);
             }
@@ -295,7 +296,7 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     }
 
     private List<AccountReader.Account> readHere(String user) throws SQLException, IOException {
-        Source source = engine.get().orElseThrow(() -> new IOException("this node's engine does not run"));
+        Source source = engine.get().orElseThrow(() -> new IOException("this node's engine is not running"));
         return read(source, user);
     }
 
@@ -347,8 +348,9 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
             throw new CompletionException(new SqlException(new ErrPacket(
                     1045,
                     "28000",
-                    "Access denied for user '" + user + "'@'" + address.getHostAddress() + "': its method "
-                            + stored.method() + " cannot be used through Shared DB (expected: mysql_native_password or"
+                    "Access denied for user '" + user + "'@'" + address.getHostAddress()
+                            + "': its authentication plugin " + stored.method()
+                            + " cannot be used through Shared DB (expected: mysql_native_password or"
                             + " caching_sha2_password)")));
         }
         Account account =

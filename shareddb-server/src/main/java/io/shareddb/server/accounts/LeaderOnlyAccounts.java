@@ -42,11 +42,11 @@ public final class LeaderOnlyAccounts implements Accounts {
         }
         String where = leader.get()
                 .map(endpoint -> "connect to " + endpoint.getHostString() + ":" + endpoint.getPort())
-                .orElse("none is known now, try again");
+                .orElse("no leader is known now, try again");
         return CompletableFuture.failedFuture(new SqlException(new ErrPacket(
                 OPTION_PREVENTS,
                 REJECTED,
-                "this node does not lead, and only the leader's node admits clients (LOGIN_ON_LEADER_ONLY): "
+                "this node is not the leader, and only the leader accepts clients" + " (LOGIN_ON_LEADER_ONLY): "
                         + where)));
     }
 

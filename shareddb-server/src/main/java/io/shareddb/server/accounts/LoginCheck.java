@@ -27,7 +27,8 @@ public final class LoginCheck implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LoginCheck.class);
     private static final int LOOK_SECONDS = 2;
     private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "::1");
-    private static final String REMEDY = "; on a node's machine, shareddb reset-password makes an account";
+    private static final String REMEDY =
+            "; to create an account, run 'shareddb account reset-password' on a node's machine";
 
     private final Predicate<String> admitted;
     private final BooleanSupplier remoteClients;
@@ -89,7 +90,7 @@ public final class LoginCheck implements AutoCloseable {
                             || AccountReader.any(
                                     connection, account -> isUsable(account) && !THIS_MACHINE.contains(account.host()))
                     ? Optional.empty()
-                    : Optional.of("clients of other machines cannot log in: all accounts are for this one" + REMEDY);
+                    : Optional.of("remote clients cannot log in: all accounts are limited to this machine" + REMEDY);
         }
     }
 

@@ -374,7 +374,7 @@ public final class Backend extends ChannelInboundHandlerAdapter {
         if (cause instanceof IOException) {
             log.debug("connection to the engine failed: {}", cause.toString());
         } else {
-            log.warn("gives up a connection to the engine, whose answer it cannot handle", cause);
+            log.warn("closing a connection to the engine: its response cannot be handled", cause);
         }
         ctx.close();
     }

@@ -90,8 +90,9 @@ public final class BackendConnector {
             CompletableFuture<Backend> result) {
         long missing = login.capabilities().bits() & ~agreed.capabilities().bits();
         if (missing != 0) {
-            result.completeExceptionally(new IOException("it lacks " + new Capabilities(missing).flags()
-                    + ", which the client was offered; do all nodes run the same version of the engine?"));
+            result.completeExceptionally(
+                    new IOException("it lacks the capabilities " + new Capabilities(missing).flags()
+                            + ", which the client was offered; do all nodes run the same version of the engine?"));
             channel.close();
             return;
         }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** A query that the proxy sends itself; its answer is a row of one column at most. Event loop only. */
 public final class InternalQuery implements ResponseStream.Sink {
     /** The answer when the proxy itself has given up the connection. */
-    private static final ErrPacket GIVEN_UP = new ErrPacket(1927, "70100", "the connection was given up");
+    private static final ErrPacket GIVEN_UP = new ErrPacket(1927, "70100", "the connection was closed");
 
     private static final Set<Integer> NUMBERS =
             Set.of(ColumnType.TINY, ColumnType.LONG, ColumnType.LONGLONG, ColumnType.DOUBLE, ColumnType.NEWDECIMAL);

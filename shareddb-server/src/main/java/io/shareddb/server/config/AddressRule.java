@@ -21,7 +21,8 @@ final class AddressRule {
             String forms = "an address such as 192.0.2.7 or 2001:db8::7, or a network such as 192.0.2.0/24";
             throw new IllegalArgumentException(
                     NAME.matcher(text).matches()
-                            ? forms + "; no host name: who answers for the name could let himself in"
+                            ? forms + "; host names are not accepted, because the owner of a name could grant access"
+                                    + " to any address"
                             : forms);
         }
         return text;

@@ -33,7 +33,7 @@ public record DiscoveryConfig(Optional<PeerAddress> dns, Optional<Flux> flux, bo
         boolean named = reader.given(Setting.DISCOVERY);
         Setting setting = named ? Setting.DISCOVERY : Setting.DB_APPNAME;
         if (named && reader.given(Setting.DB_APPNAME)) {
-            reader.problem(Setting.DB_APPNAME, "empty: DISCOVERY says how nodes are found");
+            reader.problem(Setting.DB_APPNAME, "no value, because DISCOVERY is set");
         }
         if (!named && !reader.given(Setting.DB_APPNAME)) {
             return new DiscoveryConfig(Optional.empty(), Optional.empty(), false);

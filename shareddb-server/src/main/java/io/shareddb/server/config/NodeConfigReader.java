@@ -108,7 +108,7 @@ final class NodeConfigReader {
         for (int i = 0; i < values.size(); i++) {
             int first = values.indexOf(values.get(i));
             if (first < i) {
-                reader.problem(names.get(i), "a port of its own, not that of " + names.get(first));
+                reader.problem(names.get(i), "a port that differs from " + names.get(first));
             }
         }
         String bind = reader.text(Setting.BIND_ADDRESS, HOST, "an address of this machine");
@@ -185,7 +185,7 @@ final class NodeConfigReader {
         if (certificate.isPresent() != key.isPresent()) {
             reader.problem(
                     certificate.isPresent() ? Setting.CLIENT_TLS_KEY : Setting.CLIENT_TLS_CERT,
-                    "a readable file: CLIENT_TLS_CERT and CLIENT_TLS_KEY come together");
+                    "a readable file: CLIENT_TLS_CERT and CLIENT_TLS_KEY must be set together");
         }
         return new TlsConfig(
                 switch (mode) {
@@ -228,7 +228,7 @@ final class NodeConfigReader {
     private static EngineConfig engine(SettingReader reader) {
         Optional<Path> binary = optionalPath(reader, Setting.ENGINE_BINARY);
         if (binary.isPresent() && !Files.isExecutable(binary.get())) {
-            reader.problem(Setting.ENGINE_BINARY, "a program that can be executed");
+            reader.problem(Setting.ENGINE_BINARY, "an executable program");
         }
         Optional<Path> jar = readable(reader, Setting.ENGINE_JAR);
         String host = reader.text(Setting.ENGINE_HOST, HOST, "a name or address");

@@ -96,8 +96,22 @@ final class SettingReader {
                 return value;
             }
         }
-        problem(setting, min.toMillis() + "ms to " + max.toSeconds() + "s, written as 500ms, 10s or 2m");
+        problem(setting, format(min) + " to " + format(max) + ", with the unit ms, s, m, h or d");
         return min;
+    }
+
+    /** Formats a duration in the largest unit that represents it exactly. */
+    private static String format(Duration duration) {
+        if (duration.toMillisPart() != 0) {
+            return duration.toMillis() + "ms";
+        }
+        if (duration.isZero() || duration.toSecondsPart() != 0) {
+            return duration.toSeconds() + "s";
+        }
+        if (duration.toMinutesPart() != 0) {
+            return duration.toMinutes() + "m";
+        }
+        return duration.toHoursPart() != 0 ? duration.toHours() + "h" : duration.toDays() + "d";
     }
 
     /** Reads a size in bytes, or notes a problem and returns {@code min}. */

@@ -1,5 +1,6 @@
 package io.shareddb.server.config;
 
+import io.shareddb.replication.failure.FailureText;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
@@ -110,7 +111,8 @@ public final class SettingSources {
         try (Reader reader = Files.newBufferedReader(Path.of(file), StandardCharsets.UTF_8)) {
             properties.load(reader);
         } catch (IOException | IllegalArgumentException e) {
-            problems.add("CONFIG_FILE: " + file + " (expected: a readable file of name=value; " + e + ")");
+            problems.add(
+                    "CONFIG_FILE: " + file + " (expected: a readable file of name=value; " + FailureText.of(e) + ")");
             return;
         }
         for (String key : properties.stringPropertyNames()) {
@@ -124,8 +126,8 @@ public final class SettingSources {
     }
 
     private void unknown(String name, Optional<String> meant) {
-        String hint =
-                meant.map(known -> "did you mean " + known + "?").orElse("a setting of docs/reference/settings.md");
+        String hint = meant.map(known -> "did you mean " + known + "?")
+                .orElse("a setting listed in docs/reference/settings.md");
         problems.add(name + ": unknown setting (expected: " + hint + ")");
     }
 }

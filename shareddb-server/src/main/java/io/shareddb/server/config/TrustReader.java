@@ -1,6 +1,7 @@
 package io.shareddb.server.config;
 
 import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.server.layout.ClusterSecretFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,14 +20,16 @@ final class TrustReader {
         boolean tls = !reader.choice(Setting.CLUSTER_TLS).equals("off");
         if (!tls && !ports.isLoopback()) {
             reader.problem(
-                    Setting.CLUSTER_TLS, "require, because other machines reach BIND_ADDRESS " + ports.bindAddress());
+                    Setting.CLUSTER_TLS,
+                    "require, because other machines can reach BIND_ADDRESS " + ports.bindAddress());
         }
         Optional<Secret> secret = secret(reader, dataDirectory);
         if (secret.isEmpty() && !cluster.alone(new PeerAddress(ports.advertiseHost(), ports.advertisedApi()))) {
             reader.problem(
                     Setting.CLUSTER_SECRET,
-                    "the same long, random text on all nodes, for example from 'openssl rand -hex 32', here or in the file that"
-                            + " CLUSTER_SECRET_FILE names; a node that began alone keeps it in cluster.secret in its DATA_DIR");
+                    "the same long, random text on all nodes, for example from 'openssl rand -hex 32',"
+                            + " here or in the file that CLUSTER_SECRET_FILE names; a node that started alone"
+                            + " stores it in cluster.secret in its DATA_DIR");
         }
         return new TrustConfig(
                 secret, previous.isEmpty() ? Optional.empty() : Optional.of(new Secret(previous)), files(reader), tls);
@@ -42,14 +45,14 @@ final class TrustReader {
 
     private static Secret read(SettingReader reader, Path file) {
         String text = "";
-        String problem = "it is empty";
+        String problem = file + " is empty";
         try {
             text = Files.readString(file).strip();
         } catch (IOException e) {
-            problem = e.toString();
+            problem = FailureText.of(e);
         }
         if (text.isEmpty()) {
-            reader.problem(Setting.CLUSTER_SECRET_FILE, "a readable file with the secret; " + file + ": " + problem);
+            reader.problem(Setting.CLUSTER_SECRET_FILE, "a readable file with the secret; " + problem);
         }
         return new Secret(text);
     }
@@ -63,7 +66,9 @@ final class TrustReader {
             Optional<Path> file = NodeConfigReader.optionalPath(reader, setting);
             if (wanted && file.filter(Files::isReadable).isEmpty()) {
                 reader.problem(
-                        setting, "a readable file, as each of CLUSTER_TLS_CERT, CLUSTER_TLS_KEY and CLUSTER_TLS_CA");
+                        setting,
+                        "a readable file: CLUSTER_TLS_CERT, CLUSTER_TLS_KEY and CLUSTER_TLS_CA must be"
+                                + " set together");
             }
             file.ifPresent(files::add);
         }

@@ -64,9 +64,9 @@ public final class ProxyErrors {
                 1045,
                 "28000",
                 "Access denied: " + identity
-                        + " cannot be used through Shared DB, because the node logs in on the engine from"
-                        + " its own address and is given " + found
-                        + " there; make the account for a host pattern that includes that address");
+                        + " cannot be used through Shared DB, because the node logs in to the engine from its"
+                        + " own address, which matches the account " + found
+                        + "; create the account with a host pattern that includes that address");
     }
 
     /** The engine lets an account do nothing but change its password. */
@@ -93,7 +93,10 @@ public final class ProxyErrors {
     }
 
     public static ErrPacket handshakeTimeout() {
-        return new ErrPacket(1159, "08S01", "Got timeout reading communication packets: no complete login in time");
+        return new ErrPacket(
+                1159,
+                "08S01",
+                "Got timeout reading communication packets: the login did not finish within" + " HANDSHAKE_TIMEOUT");
     }
 
     public static ErrPacket unknownCommand(int command) {
@@ -104,7 +107,7 @@ public final class ProxyErrors {
         return new ErrPacket(
                 1235,
                 "42000",
-                name + " is not supported by Shared DB: it would reach one engine alone, past the replicated log");
+                name + " is not supported by Shared DB: it would bypass replication and affect one engine only");
     }
 
     public static ErrPacket refused(StatementPolicy.Refusal refusal) {
@@ -116,8 +119,8 @@ public final class ProxyErrors {
         return new ErrPacket(
                 OPTION_PREVENTS,
                 "HY000",
-                "no leader: this statement needs the cluster's leader, none was there for " + waited.toMillis()
-                        + " ms; nothing was executed, try again");
+                "no leader: this statement needs the leader, and none was available for " + waited.toMillis()
+                        + " ms (LEADER_WAIT); nothing was executed, try again");
     }
 
     /** A read that this node's engine cannot answer, and nobody else did. */
@@ -126,8 +129,7 @@ public final class ProxyErrors {
                 OPTION_PREVENTS,
                 "HY000",
                 "no leader, and this node's engine cannot answer reads" + (reason.isEmpty() ? "" : " (" + reason + ")")
-                        + ": it stayed so for " + waited.toMillis()
-                        + " ms; nothing was executed, try again or ask another node");
+                        + ": waited " + waited.toMillis() + " ms; nothing was executed, try again or use another node");
     }
 
     /** Nobody knows how old the data of this node's engine are. */
@@ -136,17 +138,16 @@ public final class ProxyErrors {
                 OPTION_PREVENTS,
                 "HY000",
                 "no leader for " + withoutLeader.toSeconds()
-                        + " s: what this node holds may be old, and was not asked for (consistency=eventual asks for it,"
-                        + " STALE_READS=allow allows it to all); nothing was executed");
+                        + " s: the data on this node may be stale (to read it anyway, use consistency=eventual"
+                        + " or set STALE_READS=allow); nothing was executed");
     }
 
     public static ErrPacket diskFull(String reason) {
         return new ErrPacket(
                 1021,
                 "HY000",
-                "Disk full: " + reason
-                        + "; nothing was executed. Reads, COMMIT, DROP and TRUNCATE go on, and everything"
-                        + " else as soon as there is room");
+                "Disk full: " + reason + "; nothing was executed. Free some disk space. Reads, COMMIT, DROP and"
+                        + " TRUNCATE still work");
     }
 
     public static ErrPacket restoring() {
@@ -190,8 +191,8 @@ public final class ProxyErrors {
         return new ErrPacket(
                 CONNECTION_LOST,
                 "08S01",
-                "Lost connection to server during query: the engine that executed this statement, or its node, is gone;"
-                        + " the statement is not repeated, for it may be the cause");
+                "Lost connection to server during query: the engine or the node that executed this"
+                        + " statement failed; the statement was not retried, because it may be the cause");
     }
 
     /** Engines end when they execute it. */
@@ -200,7 +201,7 @@ public final class ProxyErrors {
                 OPTION_PREVENTS,
                 "HY000",
                 "Shared DB refuses this statement for " + (pause.toSeconds() + 1)
-                        + " s: engines ended while they executed it, more than once; nothing was executed");
+                        + " s: engines crashed more than once while executing it; nothing was executed");
     }
 
     /** There was no answer, or another node says that it got none. */
@@ -212,8 +213,8 @@ public final class ProxyErrors {
         return new ErrPacket(
                 1105,
                 UNKNOWN_STATE,
-                "outcome unknown: the leader changed or its engine was lost while this statement may have been"
-                        + " committing; look before you repeat it");
+                "outcome unknown: the leader changed or its engine was lost while this statement may"
+                        + " have been committing; check whether it committed before you retry");
     }
 
     public static ErrPacket noToken(String reason) {
@@ -223,7 +224,8 @@ public final class ProxyErrors {
     public static ErrPacket commitsWithoutToken() {
         return refused(new StatementPolicy.Refusal(
                 "a statement that may commit",
-                "this transaction has a token, so only COMMIT or ROLLBACK may end it; ask for the token later"));
+                "this transaction has a commit token, so only COMMIT or ROLLBACK may end it; read"
+                        + " @@shareddb_transaction directly before COMMIT"));
     }
 
     public static ErrPacket malformedToken() {
@@ -262,8 +264,8 @@ public final class ProxyErrors {
         return new ErrPacket(
                 1105,
                 "HY000",
-                "this long execution came without the types of its parameters, and the connection that must execute it has"
-                        + " not had them; nothing was executed, prepare the statement again");
+                "this large execution omits its parameter types, and the engine connection has not"
+                        + " received them before; nothing was executed, prepare the statement again");
     }
 
     /** Drivers fall back to client-side prepared statements on this number. */
@@ -281,10 +283,9 @@ public final class ProxyErrors {
         return new ErrPacket(
                 1153,
                 "HY000",
-                "Shared DB takes statements of at most " + (maxBytes >> 20)
-                        + " MB on this node (a third of the operator's heap); nothing was executed."
-                        + " Send large values as parameters of a server-side prepared statement,"
-                        + " or give the node more memory");
+                "Shared DB accepts statements of at most " + (maxBytes >> 20)
+                        + " MB on this node (a third of the operator's heap); nothing was executed. Send large"
+                        + " values as parameters of a server-side prepared statement, or give the node more memory");
     }
 
     public static ErrPacket noDatabase() {
@@ -303,8 +304,8 @@ public final class ProxyErrors {
         return new ErrPacket(
                 1053,
                 "08S01",
-                "the leader changed or its engine was lost, and with it what LAST_INSERT_ID() was in this session;"
-                        + " connect again");
+                "the leader changed or its engine was lost, and with it this session's"
+                        + " LAST_INSERT_ID(); connect again");
     }
 
     public static ErrPacket shutdown() {
@@ -353,7 +354,10 @@ public final class ProxyErrors {
 
     public static ErrPacket notKilled(Throwable cause) {
         return new ErrPacket(
-                1105, "HY000", "cannot reach what executes the statement, so it goes on: " + cause.getMessage());
+                1105,
+                "HY000",
+                "cannot reach the engine that executes the statement, so the statement continues: "
+                        + cause.getMessage());
     }
 
     /** There is no such variable, or none that a session could have set for itself. */

@@ -3,6 +3,7 @@ package io.shareddb.server.history;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.api.operation.RepeatedTask;
 import io.shareddb.replication.archive.LogArchive;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.gtid.Gtid;
 import io.shareddb.replication.history.HistoryIndex;
 import io.shareddb.replication.history.TransactionHistory;
@@ -68,7 +69,7 @@ public final class NodeHistory implements AutoCloseable {
                 throttle.run();
             }
         });
-        RepeatedTask.schedule(upkeep, TICK, "keep the origins of transactions", () -> {
+        RepeatedTask.schedule(upkeep, TICK, "store the origins of transactions", () -> {
             origins.dropBefore(archive.firstSeq());
             origins.flush();
         });
@@ -110,7 +111,7 @@ public final class NodeHistory implements AutoCloseable {
                 origins.flush();
             }
         } catch (IOException e) {
-            log.warn("the origins of the last transactions are lost: {}", e.toString());
+            log.warn("the origins of the last transactions are lost: {}", FailureText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

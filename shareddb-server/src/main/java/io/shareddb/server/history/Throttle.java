@@ -48,6 +48,6 @@ final class Throttle implements Runnable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        throw new CancellationException("the node stops");
+        throw new CancellationException("the node is stopping");
     }
 }

@@ -49,7 +49,7 @@ public record PasswordInbox(NodeLayout layout) {
         Path file = layout.passwordRequest();
         if (Files.exists(file) && !Files.getOwner(file).equals(Files.getOwner(layout.operatorPid()))) {
             Files.delete(file);
-            throw new IOException(file + " belongs to another user than the node's");
+            throw new IOException(file + " is not owned by the node's user");
         }
         return take(file, PasswordRequest.class);
     }

@@ -62,7 +62,7 @@ public record AccountRights(Accounts accounts) {
             throw new ProblemException(Problem.unavailable("this node's proxy did not answer within " + SECONDS + "s"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.unavailable("this node stops"));
+            throw new ProblemException(Problem.unavailable("this node is stopping"));
         }
     }
 }

@@ -114,8 +114,8 @@ public record ClientSessions(String node, SessionMonitor sessions, AccountRights
             return false;
         }
         if (!rights.mayEnd(caller, owner.get())) {
-            throw new ProblemException(Problem.forbidden(caller.name() + " may end sessions of its own alone, and " + id
-                    + " is " + owner.get().user() + "'s"));
+            throw new ProblemException(Problem.forbidden(caller.name() + " may kill only its own sessions, and session "
+                    + id + " belongs to " + owner.get().user()));
         }
         Optional<ErrPacket> error = await(sessions.end(id, queryOnly));
         if (error.isPresent()) {

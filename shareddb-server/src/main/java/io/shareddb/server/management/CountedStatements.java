@@ -35,8 +35,9 @@ public record CountedStatements(String node, StatementStatistics statistics, Acc
     @Override
     public List<DigestTotals> statements(Caller caller, Duration range) {
         if (!rights.seesAll(caller)) {
-            throw new ProblemException(Problem.forbidden(caller.name() + " may not see what others do")
-                    .withRemedy("GRANT PROCESS ON *.* TO the account"));
+            throw new ProblemException(
+                    Problem.forbidden(caller.name() + " may not see the statements of other accounts")
+                            .withRemedy("GRANT PROCESS ON *.* TO the account"));
         }
         List<Interval> intervals = statistics.since(range);
         long start = intervals.get(intervals.size() - 1).endMillis() - range.toMillis();

@@ -1,6 +1,7 @@
 package io.shareddb.server.management;
 
 import io.shareddb.api.diagnostics.DiagnosticsEndpoints;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.server.config.NodeConfig;
 import io.shareddb.server.config.Secret;
 import io.shareddb.server.layout.NodeLayout;
@@ -80,7 +81,7 @@ public record Diagnostics(NodeLayout layout, List<String> secrets) implements Di
             log.readFully(bytes);
             return new String(bytes, StandardCharsets.UTF_8);
         } catch (IOException e) {
-            return "cannot be read: " + e;
+            return "cannot be read: " + FailureText.of(e);
         }
     }
 

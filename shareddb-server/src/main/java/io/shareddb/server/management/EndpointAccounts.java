@@ -62,14 +62,14 @@ public final class EndpointAccounts implements DatabaseAccounts {
                     401,
                     "wrong-password",
                     "Wrong user or password",
-                    "the database says: " + e.getMessage(),
-                    "use the account that you also use with a MySQL client");
+                    "the database reports: " + e.getMessage(),
+                    "use the same account as with a MySQL client");
         }
         return new Problem(
                 503,
                 "login-unavailable",
                 "The login cannot be checked now",
-                "the database says: " + e.getMessage(),
-                "try again, or on another node");
+                "the database reports: " + e.getMessage(),
+                "try again, or use another node");
     }
 }

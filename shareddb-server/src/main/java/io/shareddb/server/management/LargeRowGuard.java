@@ -51,7 +51,7 @@ final class LargeRowGuard extends InputStream {
             socket.setMysqlInput(new FullReadInputStream(guard));
             return guard;
         } catch (IOException e) {
-            throw new SQLException("the session ended at once: " + e.getMessage(), "08S01", e);
+            throw new SQLException("the session ended immediately: " + e.getMessage(), "08S01", e);
         }
     }
 
@@ -98,10 +98,11 @@ final class LargeRowGuard extends InputStream {
             hasTurn = turn.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("this node stops");
+            throw new InterruptedIOException("this node is stopping");
         }
         if (!hasTurn) {
-            throw refusal(Problem.unavailable("other requests have read large rows for " + PATIENCE_SECONDS + " s"));
+            throw refusal(
+                    Problem.unavailable("other requests have been reading large rows for " + PATIENCE_SECONDS + " s"));
         }
     }
 

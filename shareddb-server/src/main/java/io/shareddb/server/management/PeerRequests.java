@@ -53,6 +53,6 @@ public record PeerRequests(
                 .findFirst()
                 .map(member -> client.manage(member.api(), request))
                 .orElseGet(() -> CompletableFuture.failedFuture(
-                        new PeerException(PeerException.Reason.UNREACHABLE, node + " is no member any more")));
+                        new PeerException(PeerException.Reason.UNREACHABLE, node + " is no longer a member")));
     }
 }

@@ -104,11 +104,11 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         try {
             if (!free.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
                 throw new ProblemException(Problem.busy(
-                        "the management API executes " + MAX_SESSIONS + " statements already, as many as it may"));
+                        "the management API is already executing its maximum of " + MAX_SESSIONS + " statements"));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.unavailable("this node stops"));
+            throw new ProblemException(Problem.unavailable("this node is stopping"));
         }
         try {
             Connection connection = connect(server, caller, options.database(), attributes);
@@ -158,7 +158,7 @@ public final class ProxySqlConnections implements SqlConnections, AutoCloseable 
         properties.setProperty("yearIsDateType", "false");
         Connection connection = driver.connect(url, properties);
         if (connection == null) {
-            throw new SQLException("the driver does not take " + url);
+            throw new SQLException("the driver does not accept " + url);
         }
         return connection;
     }

@@ -57,7 +57,7 @@ public final class RuntimeSettings implements SettingsService {
                     ? ClusterJson.mapper().readValue(json.get(), ChangedSettings.class)
                     : ChangedSettings.NONE;
         } catch (StateException | JsonProcessingException e) { // another node has them as well
-            log.warn("settings that were changed while nodes ran are not known: {}", e.getMessage());
+            log.warn("cannot read the settings that were changed at runtime: {}", e.getMessage());
             return ChangedSettings.NONE;
         }
     }
@@ -69,7 +69,7 @@ public final class RuntimeSettings implements SettingsService {
             try {
                 config = config.with(Map.of(setting(one.getKey()), one.getValue()));
             } catch (ConfigException | ProblemException e) {
-                log.warn("a setting of the cluster does not count here: {}", e.getMessage());
+                log.warn("ignoring a cluster setting on this node: {}", e.getMessage());
             }
         }
         return config;
@@ -78,14 +78,17 @@ public final class RuntimeSettings implements SettingsService {
     private static Setting setting(String name) {
         Setting setting = Setting.ofVariable(name)
                 .orElseThrow(() -> new ProblemException(new Problem(
-                        404, "no-such-setting", "There is no setting " + name, "GET /v1/settings lists all")));
+                        404,
+                        "no-such-setting",
+                        "There is no setting " + name,
+                        "Run 'shareddb setting list' or GET /v1/settings to list all settings.")));
         if (!setting.changeable()) {
             throw new ProblemException(new Problem(
                     409,
                     "needs-restart",
-                    setting + " cannot be changed while nodes run",
-                    setting + " counts from a node's start on",
-                    "Set it where the node is started, and start the node again."));
+                    setting + " cannot be changed at runtime",
+                    setting + " is read only when a node starts",
+                    "Change it in the node's environment or configuration file, and restart the node."));
         }
         return setting;
     }

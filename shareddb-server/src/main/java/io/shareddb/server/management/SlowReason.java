@@ -23,17 +23,17 @@ record SlowReason(@Nullable String text, double millis) {
             return of("Waited %s for a lock" + holder.replace("%", "%%"), waits.lock());
         }
         if (waits.majority() > enough) {
-            return of("Waited %s until a majority of nodes had its commit", waits.majority());
+            return of("Waited %s for a quorum to store the commit", waits.majority());
         }
         if (waits.node() > enough) {
             String what = slow.execution().leader()
                     ? "Waited %s for a connection to the leader"
-                    : "Waited %s until this node had what it must see";
+                    : "Waited %s for this node to catch up";
             return of(what, waits.node());
         }
         if (slow.execution().fullScan() && (waits.rowsRead() == null || waits.rowsRead() >= MANY_ROWS)) {
             return new SlowReason(
-                    "No index fits: the engine read whole tables"
+                    "No suitable index: the engine scanned whole tables"
                             + (waits.rowsRead() == null
                                     ? ""
                                     : String.format(Locale.ROOT, ", %,d rows", waits.rowsRead())),

@@ -4,6 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.sql.AdminSession;
 import io.shareddb.replication.engine.sql.Quoting;
+import io.shareddb.replication.failure.FailureText;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -100,7 +101,7 @@ public final class StoredPrograms {
                 readVersion = wanted;
             }
         } catch (SQLException | RuntimeException e) {
-            log.warn("stored programs cannot be read: {}", e.toString());
+            log.warn("stored programs cannot be read: {}", FailureText.of(e));
             CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, threads).execute(this::endReading);
         }
         done.complete(true);
@@ -136,6 +137,7 @@ public final class StoredPrograms {
     }
 
     private AdminSession connect(Duration limit) {
-        return AdminSession.open(engine.get().orElseThrow(() -> new EngineException("the engine does not run")), limit);
+        return AdminSession.open(
+                engine.get().orElseThrow(() -> new EngineException("the engine is not running")), limit);
     }
 }

@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
  */
 public final class DumpedClusterTables {
     /** Is executed instead: it changes nothing and leaves a warning. */
-    public static final String REPLACEMENT = "SIGNAL SQLSTATE '01000' SET MYSQL_ERRNO = 1290,"
-            + " MESSAGE_TEXT = 'Shared DB passed over what is the cluster''s own: tokens, logouts and the audit log'";
+    public static final String REPLACEMENT =
+            "SIGNAL SQLSTATE '01000' SET MYSQL_ERRNO = 1290, MESSAGE_TEXT = 'Shared DB skipped"
+                    + " the tables that the cluster manages itself: API tokens, logouts and the audit log'";
 
     private static final String DATABASE = "shareddb";
     private static final String DROP_DATABASE = "/*!40000 DROP DATABASE IF EXISTS `" + DATABASE + "`*/";

@@ -19,7 +19,7 @@ public final class TrackerChange {
     /** The refusal of a text that changes one of the variables. */
     public static final StatementPolicy.Refusal REFUSAL = new StatementPolicy.Refusal(
             "SET session_track_system_variables",
-            "the proxy needs the engine to report each commit's GTID; leave it as it is");
+            "the proxy needs the engine to report each commit's GTID; leave it unchanged");
 
     private TrackerChange() {}
 

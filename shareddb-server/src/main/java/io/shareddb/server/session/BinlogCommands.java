@@ -95,7 +95,7 @@ final class BinlogCommands {
             return;
         }
         log.info(
-                "session {} reads the binlog: account={} client={} serverId={}",
+                "session {} is reading the binlog: account={} client={} serverId={}",
                 session.id(),
                 session.account().map(Accounts.Account::user).orElse(""),
                 session.channel().remoteAddress(),

@@ -69,7 +69,7 @@ final class ChangeUser {
         String user = Fields.readTerminatedString(body);
         int length = Fields.readInt1(body);
         if (body.readableBytes() < length) {
-            throw new MalformedPacketException("answer of " + length + " bytes behind the end");
+            throw new MalformedPacketException("response has " + length + " extra bytes");
         }
         Bytes offered = Bytes.of(body.readSlice(length));
         ByteBuf databaseName = Fields.readTerminatedSlice(body);
@@ -149,7 +149,7 @@ final class ChangeUser {
     void onAnswer(ByteBuf body) {
         ServerExchange asked = exchange;
         if (asked == null) {
-            throw new MalformedPacketException("an answer to nothing");
+            throw new MalformedPacketException("unexpected authentication response");
         }
         Bytes answer = Bytes.of(body);
         asked.onAnswer(answer).whenComplete((step, failure) -> session.channel()

@@ -26,8 +26,8 @@ import java.util.function.Consumer;
  * nodes come through here as well. Event loop only.
  */
 final class DefinitionRewriter {
-    private static final Refusal LOCKED = new Refusal(
-            "this ALTER TABLE under LOCK TABLES", "it needs a lock of its own; send UNLOCK TABLES before it");
+    private static final Refusal LOCKED =
+            new Refusal("this ALTER TABLE under LOCK TABLES", "it needs its own lock; send UNLOCK TABLES first");
 
     private final EngineCache engine;
     private final Runnable done;

@@ -7,6 +7,7 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.gtid.Gtid;
 import io.shareddb.server.backend.Backend;
 import io.shareddb.server.backend.ConnectionRole;
@@ -237,7 +238,9 @@ final class InFlightCommand implements ResponseStream.Sink {
                     }
                     backend.channel().config().setAutoRead(true);
                     if (failure != null) {
-                        log.warn("global variables are set, and not kept for all engines yet: {}", failure.toString());
+                        log.warn(
+                                "global variables were set, but are not yet stored for all engines: {}",
+                                FailureText.of(failure));
                     }
                     if (failure == null || session.context().cluster().role().writable()) { // it tries again
                         stream.release();

@@ -63,7 +63,7 @@ final class KillHandler {
         Statement query = StatementClassifier.classify(sql, session.state().backslashEscapes());
         if (query.kind() != Statement.Kind.READ || query.pins()) {
             session.reply(ProxyErrors.refused(new StatementPolicy.Refusal(
-                    "KILL with this expression", "it may have effects; compute the id first")));
+                    "KILL with this expression", "it may have side effects; compute the id first")));
             return;
         }
         session.start(new Request(CommandCode.QUERY, query, "", ResponseStream.Form.RESULTS, null, false)

@@ -248,7 +248,7 @@ final class LinkOpener {
         } else if (backend.route().link() == ConnectionRole.READER) { // its init_connect may write
             listener.notOpened(ConnectionRole.READER, backend.channel().remoteAddress(), new SqlException(error));
         } else {
-            log.warn("engine refuses a session what the proxy needs: {}", error.message());
+            log.warn("the engine refused a session setting that the proxy needs: {}", error.message());
             listener.refused(error);
         }
     }

@@ -124,7 +124,7 @@ final class LongStatement {
         if (session.isClosed()) {
             release();
         } else if (verdict == null) {
-            log.warn("session {} is closed, because its statement could not be checked", session.id(), failure);
+            log.warn("closing session {}: its statement could not be checked", session.id(), failure);
             session.close();
         } else if (verdict.refusal().isPresent()) {
             session.reply(verdict.refusal().get());

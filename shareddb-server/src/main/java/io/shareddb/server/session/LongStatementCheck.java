@@ -24,7 +24,7 @@ record LongStatementCheck(
 
     private static final StatementPolicy.Refusal OPEN_ALTER = new StatementPolicy.Refusal(
             "this ALTER TABLE in a text of more than 1 MB",
-            "other nodes might compute other rows; send it as a statement of its own");
+            "other nodes might compute different rows; send it as a separate statement");
 
     /**
      * The result of the check.

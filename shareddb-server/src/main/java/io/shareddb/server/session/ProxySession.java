@@ -595,7 +595,7 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
         }
         if (!memory.responseStalled()) {
             context.metrics().slowReaders.increment();
-            log.warn("session {} is closed: responses for slow clients fill a quarter of the operator's heap", id);
+            log.warn("closing session {}: responses for slow clients fill a quarter of the operator's heap", id);
             channel.close();
         }
     }
@@ -845,11 +845,11 @@ public final class ProxySession extends ChannelInboundHandlerAdapter implements 
     /** A statement got round the policy: the session ends before it can do harm. */
     void fenced(String variable) {
         InFlightCommand open = inFlight;
-        log.warn("session {} changed {} by roundabout means and is closed", id, variable);
+        log.warn("session {} changed {} indirectly and is being closed", id, variable);
         if (open != null) {
             refuseAndClose(
                     ProxyErrors.refused(new StatementPolicy.Refusal(
-                            "a change of " + variable, "it would take this session's writes out of the log")),
+                            "a change of " + variable, "this session's writes would not be replicated")),
                     (open.stream().lastSequence() + 1) & 0xff);
         }
     }

@@ -177,7 +177,7 @@ final class SessionSync {
                 request.forLeader(true);
             } else {
                 log.info(
-                        "a session ends, because its setting {} cannot be repeated: {}",
+                        "closing a session, because its variable {} cannot be restored: {}",
                         entry.names(),
                         error.message());
                 state.settingLost();

@@ -129,7 +129,7 @@ final class SessionTokens {
 
     private void issue(String column, Backend backend) {
         if (!session.state().inTransaction()) {
-            session.fail(ProxyErrors.noToken("no transaction is open; ask right before COMMIT"));
+            session.fail(ProxyErrors.noToken("no transaction is open; read it directly before COMMIT"));
             return;
         }
         if (transaction == null) {
@@ -140,7 +140,7 @@ final class SessionTokens {
                     .orElse(null);
         }
         if (transaction == null) {
-            session.fail(ProxyErrors.noToken("too many transactions with a token are undecided"));
+            session.fail(ProxyErrors.noToken("too many transactions with a commit token are undecided"));
         } else {
             reply(TextResult.of(column, transaction.token().text()));
         }

@@ -76,8 +76,7 @@ public record CertificateFiles(Path certificate, Path key) {
             signature.update(sample);
             return signature.verify(signed);
         } catch (GeneralSecurityException e) {
-            throw new IOException(
-                    "keys of kind " + algorithm + " cannot be used for TLS here (expected: EC or RSA)", e);
+            throw new IOException(algorithm + " keys are not supported for TLS (expected: EC or RSA)", e);
         }
     }
 

@@ -74,7 +74,7 @@ public final class ClientCertificate implements AutoCloseable {
     public static void makeUnlessThere(CertificateFiles files, String name, List<String> hosts) throws IOException {
         if (!files.exist() || isExpired(files.read())) {
             files.make(name, hosts);
-            log.info("made a certificate for clients: file={} hosts={}", files.certificate(), hosts);
+            log.info("created a certificate for clients: file={} hosts={}", files.certificate(), hosts);
         }
     }
 
@@ -118,7 +118,7 @@ public final class ClientCertificate implements AutoCloseable {
                         keys.current().certificate().getNotAfter().toInstant());
             }
         } catch (IOException e) {
-            log.warn("certificate for clients not read again, the old one stays: {}", e.getMessage());
+            log.warn("cannot reload the certificate for clients; keeping the old one: {}", e.getMessage());
         }
     }
 

@@ -45,6 +45,6 @@ class WhitelistTest {
 
     @Test
     void anEmptyListWouldLetNobodyIn() {
-        assertThatThrownBy(() -> Whitelist.parse(" , ")).hasMessageContaining("nobody could connect");
+        assertThatThrownBy(() -> Whitelist.parse(" , ")).hasMessageContaining("no client could connect");
     }
 }

@@ -48,6 +48,6 @@ class LeaderOnlyAccountsTest {
 
     @Test
     void withoutALeaderItSaysSo() {
-        assertThatThrownBy(() -> find("root").join()).hasMessageContaining("none is known now, try again");
+        assertThatThrownBy(() -> find("root").join()).hasMessageContaining("no leader is known now, try again");
     }
 }

@@ -62,7 +62,7 @@ class NodeConfigTest {
                         "CLUSTER_PORT: x (expected: 1 to 65535)",
                         "ADMIN_PORT: 0 (expected: 1 to 65535)",
                         "CLUSTER_SIZE: 0 (expected: 1 to 9)",
-                        "LEADER_WAIT: 10 (expected: 0ms to 600s, written as 500ms, 10s or 2m)",
+                        "LEADER_WAIT: 10 (expected: 0s to 10m, with the unit ms, s, m, h or d)",
                         "LOGIN_ON_LEADER_ONLY: yes (expected: true or false)",
                         "DISCOVERY: dns: (expected: dns:NAME, dns:NAME:PORT, flux:APPLICATION, flux:APPLICATION:PORT or wait)",
                         "DB_INIT_PASS: not set (expected: 1 to 128 characters, the same on every node)")
@@ -129,7 +129,7 @@ class NodeConfigTest {
                         "flux:shop",
                         "DB_APPNAME",
                         "shop")))
-                .containsExactly("DB_APPNAME: shop (expected: empty: DISCOVERY says how nodes are found)");
+                .containsExactly("DB_APPNAME: shop (expected: no value, because DISCOVERY is set)");
         assertThat(problems(Map.of("DB_INIT_PASS", "secret", "CLUSTER_SECRET", "x", "DISCOVERY", "flux:a b")))
                 .anySatisfy(problem -> assertThat(problem).startsWith("DISCOVERY: flux:a b (expected: "));
     }
@@ -178,7 +178,7 @@ class NodeConfigTest {
 
     @ParameterizedTest
     @CsvSource({
-        "SHAREDDB_FOO, a setting of docs/reference/settings.md",
+        "SHAREDDB_FOO, a setting listed in docs/reference/settings.md",
         "SHAREDDB_CLUSTER_SZIE, did you mean CLUSTER_SIZE?",
         "CLUSTER_SZIE, did you mean CLUSTER_SIZE?",
         "CLUSTERSIZE, did you mean CLUSTER_SIZE?",
@@ -225,7 +225,7 @@ class NodeConfigTest {
 
         assertThat(problems(environment))
                 .containsExactly("expected in " + file
-                        + ": unknown setting (expected: a setting of docs/reference/settings.md)");
+                        + ": unknown setting (expected: a setting listed in docs/reference/settings.md)");
         Files.writeString(file, "cluster-name = file\nDB_USER = file\nINIT_DB_NAME = file\n");
         NodeConfig config = NodeConfig.read(environment, flags);
         assertThat(config.cluster().name()).isEqualTo("flag");
@@ -279,8 +279,8 @@ class NodeConfigTest {
         assertThat(problems(environment))
                 .containsExactly(
                         "CLIENT_TLS: always (expected: require, prefer or off)",
-                        "CLIENT_TLS_KEY: not set (expected: a readable file: CLIENT_TLS_CERT and CLIENT_TLS_KEY come"
-                                + " together)");
+                        "CLIENT_TLS_KEY: not set (expected: a readable file: CLIENT_TLS_CERT and CLIENT_TLS_KEY must"
+                                + " be set together)");
     }
 
     @Test
@@ -346,7 +346,7 @@ class NodeConfigTest {
         plain.put("BIND_ADDRESS", "0.0.0.0");
         assertThat(problems(plain))
                 .containsExactly(
-                        "CLUSTER_TLS: off (expected: require, because other machines reach BIND_ADDRESS 0.0.0.0)");
+                        "CLUSTER_TLS: off (expected: require, because other machines can reach BIND_ADDRESS 0.0.0.0)");
     }
 
     @Test

@@ -192,7 +192,7 @@ class RecoverCommandTest {
 
         assertThat(refused.exitCode()).isEqualTo(ExitCodes.REFUSED);
         assertThat(refused.out()).contains("answers: FOLLOWING").contains("does not answer: 127.0.0.1:" + NOBODY);
-        assertThat(refused.err()).contains("2 of the 3 voters", "nothing has to be recovered");
+        assertThat(refused.err()).contains("2 of the 3 voters", "no recovery is needed");
         assertThat(unchanged()).isTrue();
     }
 

@@ -117,7 +117,7 @@ public final class BulkConnection implements AutoCloseable {
                 }
                 int length = in.read(buffer);
                 if (length < 0) {
-                    throw new EOFException("the engine hung up during the login");
+                    throw new EOFException("the engine closed the connection during the login");
                 }
                 channel.writeInbound(Unpooled.wrappedBuffer(buffer, 0, length));
             }

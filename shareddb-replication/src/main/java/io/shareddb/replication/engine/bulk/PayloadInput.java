@@ -102,7 +102,7 @@ final class PayloadInput {
             fill();
             int some = Math.min(left, end - at);
             if (all.size() + some > MAX_SMALL) {
-                throw new IOException("the engine sent more than " + MAX_SMALL + " bytes where none were expected");
+                throw new IOException("the engine sent an unexpected packet of more than " + MAX_SMALL + " bytes");
             }
             all.write(buffer, at, some);
             at += some;
@@ -115,7 +115,7 @@ final class PayloadInput {
     private void join() throws IOException {
         while (left == 0) {
             if (packetLength != MAX_PACKET) {
-                throw new IOException("a payload of the engine ends too early");
+                throw new IOException("a packet from the engine is truncated");
             }
             packet();
         }
@@ -144,7 +144,7 @@ final class PayloadInput {
             at = 0;
             end = Math.max(0, in.read(buffer));
             if (end == 0) {
-                throw new EOFException("the engine hung up");
+                throw new EOFException("the engine closed the connection");
             }
         }
     }

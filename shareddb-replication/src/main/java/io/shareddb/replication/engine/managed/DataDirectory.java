@@ -117,8 +117,9 @@ final class DataDirectory {
                             + program.product() + " "
                             + binaries.version()
                             + (data.compareTo(binaries.version()) > 0
-                                    ? " (expected: the same series; engines do not go back)"
-                                    : " (expected: the same series; move the folder away, and the node gets a copy from the others)"));
+                                    ? " (expected: the same series; an engine cannot be downgraded)"
+                                    : " (expected: the same series; move the directory away to reseed the node from"
+                                            + " another node)"));
         }
     }
 

@@ -87,7 +87,7 @@ final class EngineCopies implements FileCopies {
 
     private EnginePosition give(OutputStream out, Consumer<SnapshotProgress> progress) throws IOException {
         if (!giving.tryLock()) {
-            throw new EngineException("a copy of this engine's files is being given already");
+            throw new EngineException("this engine's files are already being copied");
         }
         try {
             EngineAccess engine = access.get();
@@ -134,10 +134,10 @@ final class EngineCopies implements FileCopies {
         try {
             FilesReader reader = new FilesReader(in);
             FilesHeader header = reader.header(percent -> progress.accept(
-                    new SnapshotProgress("the donor copies its files, " + (long) percent + " %", 0, 0, 0)));
+                    new SnapshotProgress("the donor is copying its files, " + (long) percent + " %", 0, 0, 0)));
             if (!header.family().equals(family.name())
                     || !header.engineVersion().equals(version)) {
-                throw new EngineException("files are of " + header.family() + " " + header.engineVersion()
+                throw new EngineException("the files come from " + header.family() + " " + header.engineVersion()
                         + " (expected: " + family.name() + " " + version + ")");
             }
             requireRoom(header.bytes());
@@ -165,14 +165,14 @@ final class EngineCopies implements FileCopies {
             throw new EngineException("no copy was received");
         }
         install.accept(incoming);
-        log.info("the engine's data are the copy that was received");
+        log.info("the received copy is already the engine's data");
     }
 
     private void requireRoom(long bytes) throws IOException {
         long free = Files.getFileStore(data.getParent()).getUsableSpace();
         if (free < bytes + MARGIN_BYTES) {
-            throw new EngineException("a copy of files needs " + (bytes + MARGIN_BYTES) / 1_000_000 + " MB beside "
-                    + data + ", and " + free / 1_000_000 + " MB are free");
+            throw new EngineException("a file copy needs " + (bytes + MARGIN_BYTES) / 1_000_000 + " MB next to " + data
+                    + ", but only " + free / 1_000_000 + " MB are free");
         }
     }
 

@@ -39,7 +39,7 @@ public final class LeftoverProcess {
                     long pid = Long.parseLong(process.getFileName().toString());
                     Optional<ProcessHandle> handle = ProcessHandle.of(pid);
                     if (handle.isPresent()) {
-                        log.warn("ending the engine of an earlier operator: pid={} data={}", pid, data);
+                        log.warn("stopping the engine of an earlier operator: pid={} data={}", pid, data);
                         end(handle.get());
                         ended++;
                     }
@@ -57,7 +57,8 @@ public final class LeftoverProcess {
             process.onExit().get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw new EngineException(
-                    "engine process " + process.pid() + " is still there " + LIMIT.toSeconds() + "s after kill -9", e);
+                    "engine process " + process.pid() + " is still running " + LIMIT.toSeconds() + "s after kill -9",
+                    e);
         } catch (ExecutionException | CompletionException e) {
             throw new EngineException("cannot wait for engine process " + process.pid(), e);
         }

@@ -1,5 +1,6 @@
 package io.shareddb.replication.engine.managed;
 
+import io.shareddb.replication.failure.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ public final class MachineBoot {
             return Files.readString(Path.of(System.getProperty("shareddb.bootIdFile", BOOT_ID)))
                     .strip();
         } catch (IOException e) {
-            log.info("the system has no boot id, so a leader's engine syncs each commit: {}", e.toString());
+            log.info("the system has no boot id, so the leader's engine syncs each commit: {}", FailureText.of(e));
             return "";
         }
     }

@@ -8,6 +8,7 @@ import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineFamily;
 import io.shareddb.replication.engine.EngineProcess;
 import io.shareddb.replication.engine.sql.OperatorGuard;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.FileCopies;
 import java.io.IOException;
@@ -112,12 +113,12 @@ public final class ManagedEngine implements EngineProcess {
         long begin = System.nanoTime();
         takeFolder();
         requireFreePort();
-        boolean anew = EngineFiles.checked("cannot make an engine's data in " + data.path(), data::ensure);
+        boolean anew = EngineFiles.checked("cannot initialize the engine's data in " + data.path(), data::ensure);
         boolean accounts = !data.accountsMade();
         distrusted = EngineFiles.checked("cannot examine " + data.path(), powerLoss::beforeStart);
         EngineFiles.run("cannot delete the relay log in " + data.path(), data::deleteReplicaFiles);
         if (!anew) {
-            EngineFiles.run("cannot cut the binlog in " + data.path(), () -> {
+            EngineFiles.run("cannot truncate the binlog in " + data.path(), () -> {
                 program.cutTail(data.path(), committed);
             });
         }
@@ -136,7 +137,7 @@ public final class ManagedEngine implements EngineProcess {
             throw e;
         }
         log.info(
-                "engine started: product={} version={} pid={} port={} anew={} millis={}",
+                "engine started: product={} version={} pid={} port={} initialized={} millis={}",
                 program.product(),
                 config.binaries().version(),
                 pid(),
@@ -191,7 +192,7 @@ public final class ManagedEngine implements EngineProcess {
         while (!greets()) {
             Process started = process;
             if (started == null || started.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-                throw new BrokenEngineException("engine ended while it started, exit code "
+                throw new BrokenEngineException("the engine exited during startup, exit code "
                         + (started == null ? "unknown" : started.exitValue()) + "; " + EngineLog.tail(logFile()));
             }
             if (System.nanoTime() > deadline) {
@@ -205,7 +206,7 @@ public final class ManagedEngine implements EngineProcess {
             Files.deleteIfExists(config.directory().resolve("engine-init.sql"));
         } catch (SQLException | IOException e) {
             throw new BrokenEngineException(
-                    "engine on port " + config.port() + " does not let its operator in: " + e.getMessage() + "; "
+                    "the engine on port " + config.port() + " refuses the operator's login: " + e.getMessage() + "; "
                             + EngineLog.tail(logFile()),
                     e);
         }
@@ -304,7 +305,9 @@ public final class ManagedEngine implements EngineProcess {
             try {
                 powerLoss.afterStop();
             } catch (IOException e) {
-                log.warn("the engine's files are not synced, and are examined after the next boot: {}", e.toString());
+                log.warn(
+                        "the engine's files are not synced and will be checked after the next boot: {}",
+                        FailureText.of(e));
             }
         }
     }
@@ -325,7 +328,7 @@ public final class ManagedEngine implements EngineProcess {
     public void killIfDataIsDeleted() {
         Process running = answered;
         if (running != null && running.isAlive() && data.isDeleted() && running.isAlive()) {
-            log.warn("{} was deleted, so its engine is killed: pid={}", data.path(), running.pid());
+            log.warn("{} was deleted; killing its engine: pid={}", data.path(), running.pid());
             running.destroyForcibly();
         }
     }
@@ -379,7 +382,7 @@ public final class ManagedEngine implements EngineProcess {
     @Override
     public synchronized void wipe() {
         if (alive()) {
-            throw new EngineException("cannot delete " + data.path() + ": its engine runs, pid " + pid());
+            throw new EngineException("cannot delete " + data.path() + ": its engine is running, pid " + pid());
         }
         EngineFiles.run("cannot delete " + data.path(), () -> {
             data.wipe();
@@ -393,7 +396,7 @@ public final class ManagedEngine implements EngineProcess {
 
     private synchronized void replaceBy(Path other) {
         if (alive()) {
-            throw new EngineException("cannot replace " + data.path() + ": its engine runs, pid " + pid());
+            throw new EngineException("cannot replace " + data.path() + ": its engine is running, pid " + pid());
         }
         EngineFiles.run("cannot replace " + data.path(), () -> {
             data.replaceBy(other);

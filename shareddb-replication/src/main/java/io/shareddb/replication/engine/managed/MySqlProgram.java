@@ -92,18 +92,18 @@ final class MySqlProgram implements EngineProgram {
                 .start();
         try {
             if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-                throw new EngineException("cannot make the system tables: took more than " + LIMIT_SECONDS + "s; "
+                throw new EngineException("cannot create the system tables: took more than " + LIMIT_SECONDS + "s; "
                         + EngineLog.tail(logFile));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new EngineException("interrupted while the system tables were made", e);
+            throw new EngineException("interrupted while creating the system tables", e);
         } finally {
             process.destroyForcibly();
         }
         if (process.exitValue() != 0) {
-            throw new EngineException(
-                    "cannot make the system tables: exit code " + process.exitValue() + "; " + EngineLog.tail(logFile));
+            throw new EngineException("cannot create the system tables: exit code " + process.exitValue() + "; "
+                    + EngineLog.tail(logFile));
         }
         Files.deleteIfExists(data.resolve(IDENTITY)); // each copy gets its own
         Files.delete(sql);

@@ -60,7 +60,7 @@ final class SystemTables {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new EngineException("interrupted while the system tables were made", e);
+            throw new EngineException("interrupted while creating the system tables", e);
         } finally {
             process.destroyForcibly();
         }
@@ -92,6 +92,6 @@ final class SystemTables {
     }
 
     private static EngineException failed(String what, Path logFile) {
-        return new EngineException("cannot make the system tables: " + what + "; " + EngineLog.tail(logFile));
+        return new EngineException("cannot create the system tables: " + what + "; " + EngineLog.tail(logFile));
     }
 }

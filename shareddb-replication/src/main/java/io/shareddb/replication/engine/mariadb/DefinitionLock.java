@@ -43,14 +43,14 @@ final class DefinitionLock implements AutoCloseable {
             }
             close();
             if (System.nanoTime() > deadline) {
-                log.info("definitions may change while they are copied: a change is under way that takes long");
+                log.info("the schema may change during the copy: a long DDL statement is running");
                 return;
             }
             try {
                 Thread.sleep(PAUSE_MILLIS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new EngineException("interrupted while a copy was to begin", e);
+                throw new EngineException("interrupted while starting a copy", e);
             }
         }
     }
@@ -65,7 +65,7 @@ final class DefinitionLock implements AutoCloseable {
             opened.execute("BACKUP STAGE BLOCK_DDL");
             return true;
         } catch (EngineException e) {
-            log.info("definitions may change while they are copied: {}", e.getMessage());
+            log.info("the schema may change during the copy: {}", e.getMessage());
             close();
             return false;
         }

@@ -52,7 +52,7 @@ final class MariaDbFileStage implements FileStage {
                     .filter(row -> AdminSession.text(row, "slave_sql_running").equals("Yes"))
                     .isPresent();
             if (!following) {
-                throw new EngineException("files are copied of an engine that follows, and this one does not");
+                throw new EngineException("files can be copied only from a follower's engine");
             }
         }
     }
@@ -82,7 +82,7 @@ final class MariaDbFileStage implements FileStage {
                     log.info("files copied: position={} lsn={} attempt={}", position.text(), rest, attempt);
                     return position;
                 }
-                log.info("files changed while they were copied: lsn={} before={}", afterwards, rest);
+                log.info("files changed during the copy: lsn={} before={}", afterwards, rest);
                 Folders.delete(target);
             }
         }
@@ -96,7 +96,7 @@ final class MariaDbFileStage implements FileStage {
         return file -> {
             String name = file.toString();
             if (name.endsWith(".isl")) {
-                throw new IOException("the table of " + name + " lies outside of the data directory");
+                throw new IOException("the table of " + name + " is stored outside the data directory");
             }
             return !OWN.contains(name) && logs.stream().noneMatch(name::startsWith);
         };
@@ -124,20 +124,20 @@ final class MariaDbFileStage implements FileStage {
             same = now.changedPages() == 0 && now.equals(last) ? same + 1 : 0;
             last = now;
             if (System.nanoTime() > deadline) {
-                throw new EngineException("the engine's files do not come to rest: " + now.changedPages()
-                        + " pages to be written after " + REST_LIMIT.toSeconds() + "s");
+                throw new EngineException("the engine did not finish flushing: " + now.changedPages()
+                        + " dirty pages remain after " + REST_LIMIT.toSeconds() + "s");
             }
         }
         return last.lsn();
     }
 
     private static void pause(Consumer<SnapshotProgress> progress) {
-        progress.accept(new SnapshotProgress("waiting for the engine's files to come to rest", 0, 0, 0));
+        progress.accept(new SnapshotProgress("waiting for the engine to flush its files", 0, 0, 0));
         try {
             Thread.sleep(POLL_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new EngineException("interrupted while the engine's files were to be copied", e);
+            throw new EngineException("interrupted while preparing to copy the engine's files", e);
         }
     }
 

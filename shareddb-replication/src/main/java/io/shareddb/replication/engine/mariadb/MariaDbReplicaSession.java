@@ -42,7 +42,7 @@ final class MariaDbReplicaSession implements ReplicaSession {
         if (lower.startsWith("show variables like 'rpl_semi_sync_master_enabled'")) {
             return variable("rpl_semi_sync_master_enabled", "OFF");
         }
-        return new Refused(1193, "This is a binlog server; it does not know: " + text);
+        return new Refused(1193, "This binlog server does not support: " + text);
     }
 
     private void remember(String text) {

@@ -87,7 +87,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
                                     + e.getMessage(),
                             e);
                 }
-                log.info("copy begins again: attempt={} reason={}", attempt, e.getMessage());
+                log.info("restarting the copy: attempt={} reason={}", attempt, e.getMessage());
                 target.restart(String.valueOf(e.getMessage()));
             }
         }
@@ -181,7 +181,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
                 }
             }
             MariaDbPosition position = readers.agree(Copy::position);
-            log.info("copy begins: position={} readers={}", position.text(), readers.count());
+            log.info("starting a copy: position={} readers={}", position.text(), readers.count());
             return position;
         }
 
@@ -190,7 +190,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
                 side.executeRaw(LOCK);
                 return true;
             } catch (SQLException e) {
-                log.info("the applier is busy, so the copy is read by fewer connections: {}", e.getMessage());
+                log.info("the applier is busy, so the copy uses fewer connections: {}", e.getMessage());
                 return false;
             }
         }

@@ -8,12 +8,13 @@ import java.util.Set;
 
 /** The table behind what MariaDB refuses; {@code docs/limits.md} says the same to users. Names are in upper case. */
 final class RefusedStatements {
-    private static final String MANAGED = "replication is managed by the cluster; nothing to do here";
+    private static final String MANAGED = "the cluster manages replication itself";
     private static final String LOG = "the change would be missing on the other nodes; leave it on";
-    private static final String WRITES = "the cluster decides which node takes writes; use its API to move the leader";
+    private static final String WRITES =
+            "the cluster decides which node accepts writes; move the leader with shareddb" + " cluster switchover";
     private static final String PLUGINS = "it changes one node only; start every node with the plugin instead";
     private static final String SERVERS = "MariaDB does not replicate it, so it would exist on one node only";
-    private static final String STOP = "it would stop one node's engine under the cluster; stop the node instead";
+    private static final String STOP = "it would stop the engine of one node; stop the node instead";
 
     private static final String NOTHING = RefusalTable.NOTHING;
     private static final String TEXT = RefusalTable.TEXT;
@@ -25,7 +26,7 @@ final class RefusedStatements {
             new Statement("START", Set.of("SLAVE", "REPLICA", "ALL", "GROUP_REPLICATION"), MANAGED),
             new Statement("STOP", Set.of("SLAVE", "REPLICA", "ALL", "GROUP_REPLICATION"), MANAGED),
             RefusalTable.KILL,
-            new Statement("BINLOG", Set.of(TEXT), "it writes rows past the statements that the log is made of"),
+            new Statement("BINLOG", Set.of(TEXT), "it writes rows that bypass the Raft log"),
             new Statement("INSTALL", Set.of("PLUGIN", "SONAME", "COMPONENT"), PLUGINS),
             new Statement("UNINSTALL", Set.of("PLUGIN", "SONAME", "COMPONENT"), PLUGINS),
             new Statement("CREATE", Set.of("SERVER"), SERVERS),
@@ -37,34 +38,42 @@ final class RefusedStatements {
     private static final Set<String> NONE = Set.of();
     private static final Set<String> INNODB = Set.of("INNODB", "DEFAULT");
     private static final String NOT_TOLD =
-            "followers are not told of it, and would make the table with another engine; name the engine in CREATE TABLE";
+            "it is not replicated, so followers would use another storage engine; name the"
+                    + " storage engine in CREATE TABLE";
     private static final Set<String> ON = Set.of("1", "ON", "TRUE", "DEFAULT");
 
     private static final List<Variable> VARIABLES = List.of(
             new Variable("SQL_LOG_BIN", ON, LOG),
             new Variable("SKIP_REPLICATION", Set.of("0", "OFF", "FALSE", "DEFAULT"), LOG),
-            new Variable("BINLOG_FORMAT", Set.of("ROW", "DEFAULT"), "only row changes are the same on every node"),
-            new Variable("BINLOG_*", NONE, MANAGED),
-            new Variable("SYNC_BINLOG", NONE, "the durability of commits is set by each node's role"),
             new Variable(
-                    "INNODB_FLUSH_LOG_AT_TRX_COMMIT", NONE, "the durability of commits is set by each node's role"),
-            new Variable("GTID_*", NONE, "transaction ids are given by the cluster"),
-            new Variable("SERVER_ID", NONE, "transaction ids are given by the cluster"),
+                    "BINLOG_FORMAT",
+                    Set.of("ROW", "DEFAULT"),
+                    "only row-based logging gives the same result on every node"),
+            new Variable("BINLOG_*", NONE, MANAGED),
+            new Variable(
+                    "SYNC_BINLOG",
+                    NONE,
+                    "the cluster sets the durability of commits according to the role of each node"),
+            new Variable(
+                    "INNODB_FLUSH_LOG_AT_TRX_COMMIT",
+                    NONE,
+                    "the cluster sets the durability of commits according to the role of each node"),
+            new Variable("GTID_*", NONE, "the cluster assigns transaction ids"),
+            new Variable("SERVER_ID", NONE, "the cluster assigns transaction ids"),
             new Variable("READ_ONLY", NONE, WRITES),
             new Variable("SUPER_READ_ONLY", NONE, WRITES),
-            new Variable(
-                    "EVENT_SCHEDULER", Set.of("1", "ON"), "events run on the leader only, which the cluster sees to"),
+            new Variable("EVENT_SCHEDULER", Set.of("1", "ON"), "the cluster runs scheduled events on the leader only"),
             new Variable("DEFAULT_STORAGE_ENGINE", INNODB, NOT_TOLD),
             new Variable("STORAGE_ENGINE", INNODB, NOT_TOLD),
             new Variable(
                     "INNODB_FT_USER_STOPWORD_TABLE",
                     Set.of("NULL", "DEFAULT"),
-                    "followers would index other words; use SET GLOBAL innodb_ft_server_stopword_table"),
+                    "followers would index different words; use SET GLOBAL innodb_ft_server_stopword_table"),
             new Variable(
                     "REQUIRE_SECURE_TRANSPORT",
                     Set.of("0", "OFF", "FALSE", "DEFAULT"),
-                    "it would lock the nodes out of their engines; start them with CLIENT_TLS=require"),
-            new Variable("RPL_SEMI_SYNC_*", NONE, "commits wait for a majority; without that they can be lost"),
+                    "it would lock the nodes out of their engines; set CLIENT_TLS=require instead"),
+            new Variable("RPL_SEMI_SYNC_*", NONE, "commits must wait for a quorum, or they can be lost"),
             new Variable("SLAVE_*", NONE, MANAGED),
             new Variable("REPLICA_*", NONE, MANAGED),
             new Variable("REPLICATE_*", NONE, MANAGED),
@@ -85,7 +94,7 @@ final class RefusedStatements {
     private static final Set<String> TABLES = Set.of("GTID_SLAVE_POS", "SHAREDDB_VARIABLES");
 
     private static final String TABLE_REASON =
-            "the cluster keeps the engine's place in its history, or its settings, there";
+            "the cluster stores the engine's replication position or its own settings there";
 
     /**
      * Text without any of these holds nothing of the above. In lower case; each entry of the tables contains one, and a

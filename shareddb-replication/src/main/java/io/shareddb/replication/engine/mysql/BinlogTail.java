@@ -82,7 +82,7 @@ public final class BinlogTail {
                 return false;
             }
             log.info(
-                    "cuts what is not known to be committed off the binlog: file={} bytes={} of={}",
+                    "truncating unconfirmed transactions from the binlog: file={} bytes={} of={}",
                     file.get().getFileName(),
                     channel.size() - end,
                     channel.size());

@@ -42,7 +42,7 @@ final class MySqlFileStage implements FileStage {
                 .filter(row -> AdminSession.text(row, "replica_sql_running").equals("Yes"))
                 .isPresent();
         if (!following) {
-            throw new EngineException("files are copied of an engine that follows, and this one does not");
+            throw new EngineException("files can be copied only from a follower's engine");
         }
         if (session.row("SELECT 1 FROM information_schema.plugins WHERE plugin_name='clone' AND plugin_status='ACTIVE'")
                 .isEmpty()) {
@@ -50,7 +50,7 @@ final class MySqlFileStage implements FileStage {
         }
         for (TableName table : Content.tables(session)) {
             if (table.type().equals("BASE TABLE") && !table.transactional()) {
-                throw new EngineException(table.quoted() + " is not in InnoDB, so it would be left out");
+                throw new EngineException(table.quoted() + " is not an InnoDB table, so the copy would omit it");
             }
         }
     }
@@ -95,7 +95,7 @@ final class MySqlFileStage implements FileStage {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new EngineException("interrupted while the engine cloned itself", e);
+            throw new EngineException("interrupted while cloning the engine", e);
         } finally {
             cloner.close(); // which ends the statement, too
         }

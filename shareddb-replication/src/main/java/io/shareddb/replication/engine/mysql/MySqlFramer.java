@@ -61,10 +61,10 @@ final class MySqlFramer implements TransactionFramer {
         MySqlGtidEvent begin = read(header, event);
         MySqlTransactionId gtid = new MySqlTransactionId(begin.gtid());
         if (have.contains(gtid)) {
-            throw new EngineException("transaction " + gtid + " comes again in the binlog");
+            throw new EngineException("transaction " + gtid + " occurs twice in the binlog");
         }
         if (begin.transactionLength() <= header.length()) {
-            throw new EngineException("transaction " + gtid + " says that it has " + begin.transactionLength()
+            throw new EngineException("transaction " + gtid + " declares " + begin.transactionLength()
                     + " bytes (expected: more than the " + header.length()
                     + " of its first event, from a server of version 8.0.2 or newer)");
         }

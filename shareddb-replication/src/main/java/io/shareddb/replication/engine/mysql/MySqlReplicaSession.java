@@ -47,7 +47,7 @@ final class MySqlReplicaSession implements ReplicaSession {
             case "@@global.gtid_mode" -> row(name, "ON");
             case "@source_binlog_checksum", "@master_binlog_checksum" -> row(name, "CRC32");
             case "@@global.rpl_semi_sync_source_enabled", "@@global.rpl_semi_sync_master_enabled" -> row(name, "0");
-            default -> new Refused(1193, "This is a binlog server; it does not know: " + text);
+            default -> new Refused(1193, "This binlog server does not support: " + text);
         };
     }
 

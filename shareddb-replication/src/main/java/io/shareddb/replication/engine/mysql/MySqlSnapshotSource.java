@@ -159,8 +159,9 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                 if (!side.value("SELECT WAIT_FOR_EXECUTED_GTID_SET(" + Quoting.string(received) + ", " + LOCK_SECONDS
                                 + ")")
                         .equals("0")) {
-                    throw new EngineException("cannot copy the engine: in " + LOCK_SECONDS
-                            + "s it did not apply what it had received (expected: a follower that keeps up)");
+                    throw new EngineException(
+                            "cannot copy the engine: it did not apply its received transactions within " + LOCK_SECONDS
+                                    + "s (expected: a follower that keeps up)");
                 }
                 side.execute("STOP REPLICA SQL_THREAD");
             } finally {

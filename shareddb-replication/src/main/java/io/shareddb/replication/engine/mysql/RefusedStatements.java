@@ -8,16 +8,18 @@ import java.util.Set;
 
 /** What MySQL refuses; {@code docs/engines.md} says the same to users. Names are in upper case. */
 final class RefusedStatements {
-    private static final String MANAGED = "replication is managed by the cluster; nothing to do here";
+    private static final String MANAGED = "the cluster manages replication itself";
     private static final String LOG = "the change would be missing on the other nodes; leave it on";
-    private static final String WRITES = "the cluster decides which node takes writes; use its API to move the leader";
+    private static final String WRITES =
+            "the cluster decides which node accepts writes; move the leader with shareddb" + " cluster switchover";
     private static final String PLUGINS = "it changes one node only; start every node with the plugin instead";
     private static final String SERVERS = "MySQL does not replicate it, so it would exist on one node only";
-    private static final String STOP = "it would stop one node's engine under the cluster; stop the node instead";
-    private static final String DURABILITY = "the durability of commits is set by each node's role";
+    private static final String STOP = "it would stop the engine of one node; stop the node instead";
+    private static final String DURABILITY =
+            "the cluster sets the durability of commits according to the role of each node";
     private static final String IDS =
-            "transaction ids are given by the engine, and the cluster knows transactions by them";
-    private static final String ENGINE = "it replaces or endangers the data of one node under the cluster";
+            "the engine assigns transaction ids, and the cluster identifies transactions by them";
+    private static final String ENGINE = "it would replace or endanger the data of one node";
 
     private static final Set<String> REPLICA = Set.of("SLAVE", "REPLICA", "GROUP_REPLICATION");
 
@@ -26,14 +28,13 @@ final class RefusedStatements {
             new Statement(
                     "RESET",
                     Set.of("PERSIST"),
-                    "it would end settings that the cluster needs; name a variable that you have set"),
+                    "it would reset variables that the cluster needs; name a variable that you have set"),
             new Statement("PURGE", Set.of("BINARY", "MASTER"), MANAGED),
             new Statement("CHANGE", Set.of("MASTER", "REPLICATION"), MANAGED),
             new Statement("START", REPLICA, MANAGED),
             new Statement("STOP", REPLICA, MANAGED),
             RefusalTable.KILL,
-            new Statement(
-                    "BINLOG", Set.of(RefusalTable.TEXT), "it writes rows past the statements that the log is made of"),
+            new Statement("BINLOG", Set.of(RefusalTable.TEXT), "it writes rows that bypass the Raft log"),
             new Statement("INSTALL", Set.of("PLUGIN", "COMPONENT"), PLUGINS),
             new Statement("UNINSTALL", Set.of("PLUGIN", "COMPONENT"), PLUGINS),
             new Statement("CREATE", Set.of("SERVER"), SERVERS),
@@ -50,12 +51,16 @@ final class RefusedStatements {
 
     private static final Set<String> INNODB = Set.of("INNODB", "DEFAULT");
     private static final String NOT_TOLD =
-            "followers are not told of it, and would make the table with another engine; name the engine in CREATE TABLE";
+            "it is not replicated, so followers would use another storage engine; name the"
+                    + " storage engine in CREATE TABLE";
     private static final Set<String> NONE = Set.of();
 
     private static final List<Variable> VARIABLES = List.of(
             new Variable("SQL_LOG_BIN", Set.of("1", "ON", "TRUE", "DEFAULT"), LOG),
-            new Variable("BINLOG_FORMAT", Set.of("ROW", "DEFAULT"), "only row changes are the same on every node"),
+            new Variable(
+                    "BINLOG_FORMAT",
+                    Set.of("ROW", "DEFAULT"),
+                    "only row-based logging gives the same result on every node"),
             new Variable("BINLOG_*", NONE, MANAGED),
             new Variable("SYNC_BINLOG", NONE, DURABILITY),
             new Variable("INNODB_FLUSH_LOG_AT_TRX_COMMIT", NONE, DURABILITY),
@@ -65,18 +70,17 @@ final class RefusedStatements {
             new Variable("SERVER_ID", NONE, IDS),
             new Variable("READ_ONLY", NONE, WRITES),
             new Variable("SUPER_READ_ONLY", NONE, WRITES),
-            new Variable(
-                    "EVENT_SCHEDULER", Set.of("1", "ON"), "events run on the leader only, which the cluster sees to"),
+            new Variable("EVENT_SCHEDULER", Set.of("1", "ON"), "the cluster runs scheduled events on the leader only"),
             new Variable("DEFAULT_STORAGE_ENGINE", INNODB, NOT_TOLD),
             new Variable(
                     "REQUIRE_SECURE_TRANSPORT",
                     Set.of("0", "OFF", "FALSE", "DEFAULT"),
-                    "it would lock the nodes out of their engines; start them with CLIENT_TLS=require"),
-            new Variable("RPL_SEMI_SYNC_*", NONE, "commits wait for a majority; without that they can be lost"),
+                    "it would lock the nodes out of their engines; set CLIENT_TLS=require instead"),
+            new Variable("RPL_SEMI_SYNC_*", NONE, "commits must wait for a quorum, or they can be lost"),
             new Variable(
                     "SESSION_TRACK_GTIDS",
                     Set.of("OWN_GTID"),
-                    "the proxy learns from it when a commit may be reported; leave it as it is"),
+                    "the proxy needs this variable to confirm commits; leave it unchanged"),
             new Variable("RPL_*", NONE, MANAGED),
             new Variable("SLAVE_*", NONE, MANAGED),
             new Variable("REPLICA_*", NONE, MANAGED),
@@ -146,7 +150,7 @@ final class RefusedStatements {
                     "SLAVE_RELAY_LOG_INFO",
                     "SLAVE_WORKER_INFO",
                     "SHAREDDB_VARIABLES"),
-            "the cluster keeps the engine's place in its history, or its settings, there",
+            "the cluster stores the engine's replication position or its own settings there",
             HINTS);
 
     private RefusedStatements() {}

@@ -195,7 +195,7 @@ final class DumpStatements {
         if (shown.length() > MAX_SHOWN) {
             shown = shown.substring(0, MAX_SHOWN) + "...";
         }
-        String message = "Shared DB passed over what is the cluster's own: " + shown;
+        String message = "Shared DB skipped a statement that the cluster manages itself: " + shown;
         return "SIGNAL SQLSTATE '01000' SET MYSQL_ERRNO = 1290, MESSAGE_TEXT = '"
                 + message.substring(0, Math.min(MAX_MESSAGE, message.length())).replace("'", "''") + "'";
     }

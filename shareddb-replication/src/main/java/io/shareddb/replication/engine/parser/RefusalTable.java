@@ -40,10 +40,9 @@ public record RefusalTable(
 
     static final String ACCOUNT_REASON = "the cluster administers its engines with that account";
 
-    static final String SYSTEM_DATABASE_REASON =
-            "it holds the accounts, and the engine's place in the cluster's history";
+    static final String SYSTEM_DATABASE_REASON = "it holds the accounts and the engine's replication position";
 
-    static final String LOCAL_FLUSH_REASON = "accounts would change on one node only; leave LOCAL out";
+    static final String LOCAL_FLUSH_REASON = "accounts would change on one node only; omit LOCAL";
 
     public RefusalTable {
         statements = List.copyOf(statements);
@@ -68,8 +67,8 @@ public record RefusalTable(
     public static final Statement KILL = new Statement(
             "KILL",
             Set.of(ANYTHING),
-            "ids are the cluster's, and an engine's own KILL can end a commit that waits for its majority;"
-                    + " send KILL [QUERY] and an id, alone");
+            "the cluster assigns session ids, and an engine's own KILL can abort a commit that"
+                    + " waits for a quorum; send KILL [QUERY] with an id as a separate statement");
 
     /**
      * A system variable that is not set.

@@ -367,7 +367,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 if (text.length() + tokens.length() > MAX_DYNAMIC_CHARS) {
                     return Optional.of(new Refusal(
                             "PREPARE or EXECUTE IMMEDIATE of more than 2 MB",
-                            "the text is too long to be checked; send it as a statement of its own"));
+                            "the text is too long to be checked; send it as a separate statement"));
                 }
                 text.append(tokens.text());
                 tokens.advance();

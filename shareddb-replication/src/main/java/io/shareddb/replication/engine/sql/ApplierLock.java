@@ -20,8 +20,7 @@ public final class ApplierLock {
      */
     public static void take(AdminSession session, Duration limit) {
         if (!"1".equals(session.value("SELECT GET_LOCK(" + NAME + ", " + limit.toSeconds() + ")"))) {
-            throw new EngineException(
-                    "the engine's applier is held by a copy that is being made, or is restarting (try again later)");
+            throw new EngineException("the engine's applier is paused for a copy, or is restarting (try again later)");
         }
     }
 

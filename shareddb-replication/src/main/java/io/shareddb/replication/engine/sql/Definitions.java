@@ -118,12 +118,12 @@ final class Definitions {
         if (statement.kind() == Kind.GRANT && !NOT_THERE.contains(reason.getErrorCode())) {
             throw cannotMake(statement, reason);
         }
-        log.warn("not copied, it is invalid: {} reason={}", statement.name(), reason.getMessage());
+        log.warn("skipping an invalid definition in the copy: {} reason={}", statement.name(), reason.getMessage());
     }
 
     private static EngineException cannotMake(SnapshotFrame.Statement statement, SQLException reason) {
         return new EngineException(
-                "cannot make " + statement.name() + ": error " + reason.getErrorCode() + " " + reason.getMessage(),
+                "cannot create " + statement.name() + ": error " + reason.getErrorCode() + " " + reason.getMessage(),
                 reason);
     }
 }

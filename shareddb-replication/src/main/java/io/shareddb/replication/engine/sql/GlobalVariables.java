@@ -144,7 +144,7 @@ public final class GlobalVariables {
                 }
                 session.executeRaw(target + variable + "=" + text);
             }
-            log.info("takes the cluster's value: {}={}", name, value);
+            log.info("applying the cluster's value of a global variable: {}={}", name, value);
         } catch (SQLException e) { // this engine lacks a plugin, say: the others have the value all the same
             log.warn("the engine refuses the cluster's value {}={}: {}", name, value, e.getMessage());
         }
@@ -187,12 +187,12 @@ public final class GlobalVariables {
             replace(session, changed);
         } catch (SQLException e) {
             if (e.getErrorCode() != NO_SUCH_TABLE) {
-                throw new EngineException("cannot keep global variables: " + e.getMessage(), e);
+                throw new EngineException("cannot store global variables: " + e.getMessage(), e);
             }
             session.execute(definition()); // somebody has dropped it
             write(session, changed);
         }
-        log.info("keeps global variables for all engines: {}", changed.keySet());
+        log.info("storing global variables for all engines: {}", changed.keySet());
     }
 
     private void replace(AdminSession session, Map<String, @Nullable String> changed) throws SQLException {

@@ -25,8 +25,7 @@ public final class LoadMarker {
         if (session.row("SELECT 1 FROM information_schema.tables WHERE table_schema='mysql' AND"
                         + " table_name='shareddb_loading'")
                 .isPresent()) {
-            throw new IncompleteCopyException(
-                    "a copy into this engine was begun and not finished: it must be loaded again");
+            throw new IncompleteCopyException("a copy into this engine was interrupted: the engine must be reseeded");
         }
     }
 }

@@ -67,7 +67,7 @@ public final class OperatorGuard implements AutoCloseable {
             } catch (EngineException e) { // the engine is gone, or about to be
                 log.debug("the operator's account cannot be looked after now: {}", e.getMessage());
                 if (isDenied(e) && !isClosed()) {
-                    log.error("the engine does not know its operator any more");
+                    log.error("the engine no longer accepts the operator's account");
                     lockedOut.run();
                 }
                 pause();
@@ -90,7 +90,7 @@ public final class OperatorGuard implements AutoCloseable {
         try {
             restore.accept(session);
             intact = describe(session);
-            log.info("the engine's accounts were replaced or deleted; restored the operator's own");
+            log.info("the engine's accounts were replaced or deleted; restored the operator's account");
         } catch (EngineException e) {
             describe(session); // fails if the connection is lost
             log.warn("the operator's account is lost and cannot be restored yet: {}", e.getMessage());

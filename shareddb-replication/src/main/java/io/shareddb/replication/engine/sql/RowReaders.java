@@ -3,6 +3,7 @@ package io.shareddb.replication.engine.sql;
 import io.shareddb.replication.engine.EngineAccess;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.bulk.BulkConnection;
+import io.shareddb.replication.failure.FailureText;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -157,7 +158,7 @@ public final class RowReaders implements AutoCloseable {
         if (failure instanceof EngineException engine) {
             throw engine;
         }
-        throw new EngineException("cannot read rows: " + failure, failure);
+        throw new EngineException("cannot read rows: " + FailureText.of(failure), failure);
     }
 
     @Override

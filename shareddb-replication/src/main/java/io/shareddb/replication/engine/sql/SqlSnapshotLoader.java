@@ -66,7 +66,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
     private static SnapshotFrame.Header begin(SnapshotReader reader) throws IOException {
         SnapshotFrame first = reader.read();
         while (first instanceof SnapshotFrame.Restart restart) {
-            log.info("copy begins again at its source, before its first word: reason={}", restart.reason());
+            log.info("the donor restarted the copy before sending data: reason={}", restart.reason());
             first = reader.read();
         }
         if (first instanceof SnapshotFrame.Header header) {
@@ -77,13 +77,14 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
 
     private void check(SnapshotFrame.Header header) {
         if (!header.family().equals(dialect.family())) {
-            throw new EngineException("snapshot is of " + header.family() + " (expected: " + dialect.family() + ")");
+            throw new EngineException(
+                    "snapshot comes from " + header.family() + " (expected: " + dialect.family() + ")");
         }
         try (AdminSession session = AdminSession.open(access.administration())) {
             String own = session.value("SELECT VERSION()");
             if (!dialect.fits(header.engineVersion(), own)) {
-                throw new EngineException("snapshot is of " + dialect.product() + " " + header.engineVersion()
-                        + ", this engine is " + own + " (expected: the same series)");
+                throw new EngineException("snapshot comes from " + dialect.product() + " " + header.engineVersion()
+                        + ", but this engine is " + own + " (expected: the same series)");
             }
         }
     }
@@ -124,7 +125,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
             meter.begin(header.bytesEstimated());
             rows = 0;
             definitions.forget();
-            report("removing what was there");
+            report("removing the old data");
             session.execute("COMMIT");
             for (String database : Content.databases(session)) {
                 session.execute("DROP DATABASE " + Quoting.name(database));
@@ -136,7 +137,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
 
         @Override
         public Boolean restart(SnapshotFrame.Restart restart) throws IOException {
-            log.info("copy begins again at its source: reason={}", restart.reason());
+            log.info("the donor restarted the copy: reason={}", restart.reason());
             tables.abandon();
             return true;
         }

@@ -66,7 +66,7 @@ final class TableLoad implements RowSource {
         abandoned = true;
         pieces.clear();
         if (!pieces.offer(new Piece(0, ByteBuffer.allocate(0), true, 0))) {
-            throw new IllegalStateException("somebody else gives pieces of " + name());
+            throw new IllegalStateException("another thread already supplies the rows of " + name());
         }
     }
 
@@ -91,7 +91,7 @@ final class TableLoad implements RowSource {
                     ? List.of()
                     : LoadWarnings.harmful(table, engine.rows("SHOW WARNINGS LIMIT " + MAX_WARNINGS));
             if (ok.affectedRows() != rows || !harmful.isEmpty()) {
-                throw new EngineException("rows of " + name() + " were not loaded as they are: the engine took "
+                throw new EngineException("rows of " + name() + " were not loaded unchanged: the engine accepted "
                         + ok.affectedRows() + " of " + rows + ": " + harmful);
             }
             engine.execute("COMMIT");
@@ -144,7 +144,7 @@ final class TableLoad implements RowSource {
                 next = pieces.take();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                InterruptedIOException given = new InterruptedIOException("loading is given up");
+                InterruptedIOException given = new InterruptedIOException("the load was aborted");
                 given.initCause(e);
                 throw given;
             }
@@ -153,7 +153,7 @@ final class TableLoad implements RowSource {
             if (next.last()) {
                 ended = true;
                 if (abandoned) {
-                    throw new IOException("the copy begins again");
+                    throw new IOException("the copy was restarted");
                 }
                 if (!text.complete() || text.rows() != next.rows()) {
                     throw new SnapshotFormatException(

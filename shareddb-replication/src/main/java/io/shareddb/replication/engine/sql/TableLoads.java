@@ -110,7 +110,7 @@ final class TableLoads implements AutoCloseable {
     /** Waits until all that was given is loaded. */
     void await() throws IOException {
         if (!open.isEmpty()) {
-            throw new SnapshotFormatException("snapshot goes on before the end of "
+            throw new SnapshotFormatException("snapshot continues before the end of "
                     + open.values().iterator().next().name());
         }
         waitFor(() -> places.tryAcquire(MAX_TABLES, LOOK_MILLIS, TimeUnit.MILLISECONDS));
@@ -138,7 +138,7 @@ final class TableLoads implements AutoCloseable {
             check();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            InterruptedIOException given = new InterruptedIOException("loading is given up");
+            InterruptedIOException given = new InterruptedIOException("the load was aborted");
             given.initCause(e);
             throw given;
         }

@@ -26,7 +26,7 @@ final class UnsharedVariables {
 
     private static final String MEMORY = "machines differ in memory";
     private static final String PATHS = "machines differ in paths";
-    private static final String ORDERS = "an order to one engine, carried out at once";
+    private static final String ORDERS = "a one-time command to a single engine";
     private static final String OPERATOR = "the operator changes it itself";
 
     private static final List<Exempt> EXEMPT = List.of(

@@ -1,5 +1,6 @@
 package io.shareddb.replication.log.raft;
 
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.log.AppendException;
 import io.shareddb.replication.log.AppendException.Reason;
 import io.shareddb.replication.log.Position;
@@ -44,12 +45,12 @@ final class AppendQueue {
         Append append =
                 new Append(term, new EntryData(EntryKind.APPLICATION, payload.asReadOnlyBuffer()), thread.nanoTime());
         if (core == null) {
-            append.fail(Reason.CLOSED, "the log is not open");
+            append.fail(Reason.CLOSED, "the Raft log is not open");
             return append.future;
         }
         if (pendingBytes.addAndGet(length) > maxPendingBytes) {
             pendingBytes.addAndGet(-length);
-            append.fail(Reason.OVERLOADED, "more than " + maxPendingBytes + " bytes wait for a majority");
+            append.fail(Reason.OVERLOADED, "more than " + maxPendingBytes + " bytes are waiting for a quorum");
             return append.future;
         }
         CompletableFuture<Position> result =
@@ -77,7 +78,7 @@ final class AppendQueue {
         try {
             core.append(append);
         } catch (RuntimeException | Error e) {
-            append.fail(Reason.UNKNOWN, "the log failed: " + e);
+            append.fail(Reason.UNKNOWN, "the Raft log failed: " + FailureText.of(e));
             throw e;
         }
     }

@@ -101,7 +101,7 @@ final class CatchUp {
             }
         }
         log.info(
-                "{} fetches entries {} to {}: the leader {} has them on disk only",
+                "{} is fetching entries {} to {}: the leader {} has them on disk only",
                 node.getLocalEndpoint(),
                 started.next,
                 committedIndex,
@@ -216,7 +216,7 @@ final class CatchUp {
         reseed = true;
         reseedUntilNanos = transport.thread().nanoTime() + RETRY_NANOS;
         log.warn(
-                "{} needs entry {}, which nobody keeps any more: the first one that is left is {}",
+                "{} needs entry {}, which no node retains: the oldest available entry is {}",
                 node.getLocalEndpoint(),
                 current.next,
                 current.firstAvailable);

@@ -61,7 +61,7 @@ final class Elections {
         if (state.role() != FOLLOWER || !new Endpoint(peer).equals(state.leader())) {
             return;
         }
-        log.info("{} takes the leader {} for dead: its host refuses connections", node.getLocalEndpoint(), peer);
+        log.info("{} considers the leader {} dead: its host refuses connections", node.getLocalEndpoint(), peer);
         clock.putForward(settings.leaderTimeout());
         int term = state.term();
         Duration delay = Duration.ofMillis(random.nextInt(MAX_HINT_DELAY_MILLIS));
@@ -134,7 +134,8 @@ final class Elections {
         }
         long silence = clock.millis() - heard[heard.length - others];
         if (silence >= SECONDS.toMillis(node.getConfig().getLeaderHeartbeatTimeoutSecs())) {
-            log.info("{} has not heard from a majority of the voters and leads no more", node.getLocalEndpoint());
+            log.info(
+                    "{} lost contact with a quorum of the voters and is no longer the leader", node.getLocalEndpoint());
             node.toFollower(state.term());
         }
     }

@@ -42,7 +42,7 @@ final class MemberChanges {
         RaftState state = node.state();
         Endpoint endpoint = new Endpoint(change.node());
         if (state.leaderState() == null) {
-            future.completeExceptionally(new AppendException(Reason.NOT_LEADER, "this node does not lead"));
+            future.completeExceptionally(new AppendException(Reason.NOT_LEADER, "this node is not the leader"));
             return;
         }
         Members before = members(state.effectiveGroupMembers());
@@ -52,8 +52,8 @@ final class MemberChanges {
                 || before.index() != change.expectedIndex()) {
             future.completeExceptionally(new AppendException(
                     Reason.OVERLOADED,
-                    "cannot change members now: decided by entry " + before.index() + " (expected: "
-                            + change.expectedIndex() + "), or another change or a hand-over is under way"));
+                    "cannot change members now: the membership is at entry " + before.index() + " (expected: "
+                            + change.expectedIndex() + "), or another change or a switchover is in progress"));
             return;
         }
         Set<RaftEndpoint> all = new LinkedHashSet<>(state.members());
@@ -79,7 +79,7 @@ final class MemberChanges {
                 future.completeExceptionally(new AppendException(Reason.OVERLOADED, "cannot change members now"));
             } else {
                 future.completeExceptionally(new AppendException(
-                        Reason.UNKNOWN, "leadership was lost before the change was committed; it may still be"));
+                        Reason.UNKNOWN, "leadership was lost before the change was committed; it may still commit"));
             }
         });
         new ReplicateTask(

@@ -90,7 +90,7 @@ final class MessageCodec {
             out.writeByte(9).writeInt(snapshot.getTerm()).writeLong(snapshot.getSnapshotIndex());
             out.writeLong(snapshot.getQuerySequenceNumber());
         } else {
-            throw new IllegalArgumentException("a message that is never sent: " + message.getClass());
+            throw new IllegalArgumentException("unsupported message type: " + message.getClass());
         }
     }
 
@@ -144,7 +144,7 @@ final class MessageCodec {
             }
             return message;
         } catch (IndexOutOfBoundsException e) {
-            throw new IllegalArgumentException("message of " + from + " is cut short", e);
+            throw new IllegalArgumentException("message from " + from + " is truncated", e);
         }
     }
 

@@ -22,6 +22,7 @@ import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.microraft.persistence.RestoredRaftState;
 import io.netty.buffer.ByteBuf;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.log.AppendException;
 import io.shareddb.replication.log.AppendException.Reason;
 import io.shareddb.replication.log.LogCorruptException;
@@ -205,7 +206,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         CompletableFuture<Ordered<Object>> started = inlineCall(node::start);
         if (started.isCompletedExceptionally()) {
             throw new IllegalStateException(
-                    "the log of " + parts.settings().self() + " could not start", cause(started));
+                    "the Raft log of " + parts.settings().self() + " could not start", cause(started));
         }
         if (node.state().role() == LEARNER) {
             node.toFollower(node.state().term()); // forgets the pre-vote that it has begun
@@ -319,7 +320,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     /** Hands appends to the library, in order. */
     void append(Append append) {
         if (stopped) {
-            append.fail(Reason.CLOSED, "the log is closed or its disk failed");
+            append.fail(Reason.CLOSED, "the Raft log is closed or its disk failed");
             return;
         }
         RaftState state = node.state();
@@ -344,14 +345,14 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
 
     private void refused(Append append, Throwable cause) {
         if (cause instanceof NotLeaderException) {
-            append.fail(Reason.NOT_LEADER, "this node does not lead");
+            append.fail(Reason.NOT_LEADER, "this node is not the leader");
         } else if (cause instanceof CannotReplicateException) {
             boolean transferring = node.state().leadershipTransferState() != null;
             append.fail(
                     transferring ? Reason.NOT_LEADER : Reason.OVERLOADED,
-                    transferring ? "leadership is being handed over" : "too many entries wait for a majority");
+                    transferring ? "a switchover is in progress" : "too many entries are waiting for a quorum");
         } else {
-            append.fail(Reason.UNKNOWN, "the log failed: " + cause);
+            append.fail(Reason.UNKNOWN, "the Raft log failed: " + FailureText.of(cause));
             fail(cause);
         }
     }
@@ -361,7 +362,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
             parts.timings().quorum.record(transport.thread().nanoTime() - append.askedNanos);
             append.future.complete(append.entry.position());
         } else {
-            append.fail(Reason.UNKNOWN, "leadership was lost before a majority had the entry; it may still commit");
+            append.fail(Reason.UNKNOWN, "leadership was lost before a quorum had the entry; it may still commit");
         }
         while (!pending.isEmpty() && pending.element().future.isDone()) {
             pending.remove();
@@ -383,7 +384,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
             return;
         }
         if (node.state().leaderState() == null) {
-            future.completeExceptionally(new AppendException(Reason.NOT_LEADER, "this node does not lead"));
+            future.completeExceptionally(new AppendException(Reason.NOT_LEADER, "this node is not the leader"));
             return;
         }
         if (to.equals(parts.settings().self())) {
@@ -562,7 +563,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     /** It has the entry that says so, committed. */
     private void removed() {
         RemovedException cause = new RemovedException(parts.settings().self());
-        log.info("the log of {} stops: {}", parts.settings().self(), cause.getMessage());
+        log.info("the Raft log of {} is stopping: {}", parts.settings().self(), cause.getMessage());
         stop();
         transport.disconnect();
         listener.onFatal(cause);
@@ -603,7 +604,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
             return;
         }
         log.error(
-                "the log of {} stops: term={} lastIndex={}",
+                "the Raft log of {} is stopping: term={} lastIndex={}",
                 parts.settings().self(),
                 knownTerm,
                 parts.segments().lastIndex(),
@@ -634,7 +635,7 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
         ready = false;
         board.role(knownTerm, null, false);
         for (Append append : pending) {
-            append.fail(Reason.CLOSED, "the log was closed or its disk failed; the entry may still commit");
+            append.fail(Reason.CLOSED, "the Raft log was closed or its disk failed; the entry may still commit");
         }
         pending.clear();
         unwritten.clear();
@@ -644,6 +645,6 @@ final class RaftCore implements LogTransport.Receiver, SegmentRaftStore.SyncObse
     }
 
     private static AppendException closed() {
-        return new AppendException(Reason.CLOSED, "the log is closed or its disk failed");
+        return new AppendException(Reason.CLOSED, "the Raft log is closed or its disk failed");
     }
 }

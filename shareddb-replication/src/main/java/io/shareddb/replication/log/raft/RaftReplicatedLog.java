@@ -157,7 +157,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     @Override
     public void start(LogListener listener) {
         if (core != null || closed.get()) {
-            throw new IllegalStateException("the log was started before");
+            throw new IllegalStateException("the Raft log was already started");
         }
         try {
             RecoveredLog recovered = RecoveredLog.of(disk, settings, background, existing);
@@ -166,7 +166,8 @@ public final class RaftReplicatedLog implements ReplicatedLog {
             transport.start(core());
             onThread(core()::start);
         } catch (IOException e) {
-            throw new UncheckedIOException("the log of " + settings.self() + " cannot start: " + e.getMessage(), e);
+            throw new UncheckedIOException(
+                    "the Raft log of " + settings.self() + " cannot start: " + e.getMessage(), e);
         }
     }
 
@@ -281,7 +282,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     private <T> CompletionStage<T> onThread(CompletableFuture<T> future, java.util.function.Consumer<RaftCore> call) {
         RaftCore running = core;
         if (running == null || closed.get()) {
-            future.completeExceptionally(new AppendException(Reason.CLOSED, "the log is not open"));
+            future.completeExceptionally(new AppendException(Reason.CLOSED, "the Raft log is not open"));
         } else {
             transport.thread().execute(() -> call.accept(running));
         }
@@ -291,7 +292,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     private RaftCore core() {
         RaftCore running = core;
         if (running == null) {
-            throw new IllegalStateException("the log was not started");
+            throw new IllegalStateException("the Raft log was not started");
         }
         return running;
     }
@@ -299,7 +300,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
     private SegmentLog openSegments() {
         SegmentLog opened = segments;
         if (opened == null) {
-            throw new IllegalStateException("the log was not started");
+            throw new IllegalStateException("the Raft log was not started");
         }
         return opened;
     }
@@ -381,7 +382,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (ExecutionException | TimeoutException | java.util.concurrent.RejectedExecutionException e) {
-                log.warn("the log of {} did not stop in good order", settings.self(), e);
+                log.warn("the Raft log of {} did not stop cleanly", settings.self(), e);
             }
         }
         transport.close();
@@ -395,7 +396,7 @@ public final class RaftReplicatedLog implements ReplicatedLog {
             }
             disk.close();
         } catch (IOException e) {
-            log.warn("cannot close the log of {} in {}", settings.self(), disk.describe(), e);
+            log.warn("cannot close the Raft log of {} in {}", settings.self(), disk.describe(), e);
         }
     }
 }

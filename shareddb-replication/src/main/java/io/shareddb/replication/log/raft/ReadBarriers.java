@@ -1,6 +1,7 @@
 package io.shareddb.replication.log.raft;
 
 import io.microraft.Ordered;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.log.AppendException;
 import io.shareddb.replication.log.AppendException.Reason;
 import io.shareddb.replication.log.transport.LogThread;
@@ -87,14 +88,14 @@ final class ReadBarriers {
             if (result != null) {
                 barrier.complete(result.getCommitIndex());
             } else {
-                barrier.completeExceptionally(
-                        new AppendException(Reason.UNKNOWN, "no majority answered the read barrier: " + failure));
+                barrier.completeExceptionally(new AppendException(
+                        Reason.UNKNOWN, "no quorum answered the read barrier: " + FailureText.of(failure)));
             }
         }
         later();
     }
 
     private static AppendException notLeader() {
-        return new AppendException(Reason.NOT_LEADER, "this node does not lead; ask the leader for a read barrier");
+        return new AppendException(Reason.NOT_LEADER, "this node is not the leader; ask the leader for a read barrier");
     }
 }

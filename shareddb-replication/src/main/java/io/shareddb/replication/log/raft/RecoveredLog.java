@@ -70,7 +70,7 @@ record RecoveredLog(
             data.get(i).stored(opened, locations.get(i));
         }
         log.info(
-                "{} recovered its log in {}: firstIndex={} lastIndex={} marker={} term={}",
+                "{} recovered its Raft log in {}: firstIndex={} lastIndex={} marker={} term={}",
                 settings.self(),
                 disk.describe(),
                 opened.firstIndex(),
@@ -89,8 +89,8 @@ record RecoveredLog(
             boolean hasLog = existing
                     || markers.marker().filter(marker -> !marker.replaced()).isPresent();
             if (hasLog || disk.list().stream().anyMatch(name -> name.endsWith(".segment"))) {
-                throw new LogCorruptException(
-                        "the log in " + disk.describe() + " has lost its term and vote: its file 'term' is missing");
+                throw new LogCorruptException("the Raft log in " + disk.describe()
+                        + " has lost its term and vote: its file 'term' is missing");
             }
             terms.save(new TermStore.State(
                     settings.cluster(),
@@ -104,7 +104,7 @@ record RecoveredLog(
         }
         TermStore.State state = known.get();
         if (!state.cluster().equals(settings.cluster()) || !state.self().equals(settings.self())) {
-            throw new IllegalStateException("the log in " + disk.describe() + " belongs to node " + state.self()
+            throw new IllegalStateException("the Raft log in " + disk.describe() + " belongs to node " + state.self()
                     + " of cluster '" + state.cluster() + "' (expected: node " + settings.self() + " of cluster '"
                     + settings.cluster() + "')");
         }

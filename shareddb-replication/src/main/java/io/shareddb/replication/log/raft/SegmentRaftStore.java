@@ -192,7 +192,7 @@ final class SegmentRaftStore implements RaftStore {
 
     private void guard(Step step) throws IOException {
         if (failed) {
-            throw new IOException("the log's disk failed before");
+            throw new IOException("the disk of the Raft log failed earlier");
         }
         try {
             step.run();

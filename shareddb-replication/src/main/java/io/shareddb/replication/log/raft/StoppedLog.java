@@ -51,7 +51,7 @@ public final class StoppedLog implements AutoCloseable {
         this.markers = MarkerStore.open(disk);
         this.state = terms.state()
                 .orElseThrow(() -> new LogCorruptException(
-                        disk.describe() + " holds no log, or one that has lost its term and vote"));
+                        disk.describe() + " holds no Raft log, or one that has lost its term and vote"));
         this.members = start().map(LogStart::members).orElse(new Members(0, state.members(), state.voters()));
     }
 

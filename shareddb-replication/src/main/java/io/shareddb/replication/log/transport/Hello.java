@@ -48,7 +48,7 @@ record Hello(String cluster, NodeId from, NodeId to) {
     static Hello read(ByteBuf frame) {
         ByteBuffer in = frame.nioBuffer();
         if (in.remaining() < 6 || in.getInt() != MAGIC) {
-            throw new IllegalArgumentException("not a node of a log");
+            throw new IllegalArgumentException("the peer is not a Shared DB node");
         }
         short version = in.getShort();
         if (version != VERSION) {
@@ -64,7 +64,7 @@ record Hello(String cluster, NodeId from, NodeId to) {
     private static String text(ByteBuffer in) {
         int length = in.hasRemaining() ? in.get() & 0xff : -1;
         if (length < 1 || length > in.remaining()) {
-            throw new IllegalArgumentException("cut short");
+            throw new IllegalArgumentException("truncated");
         }
         byte[] bytes = new byte[length];
         in.get(bytes);

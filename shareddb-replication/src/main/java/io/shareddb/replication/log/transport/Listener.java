@@ -46,8 +46,8 @@ final class Listener extends SimpleChannelInboundHandler<ByteBuf> {
 
     private NodeId greet(ChannelHandlerContext context, Hello hello) {
         if (!hello.cluster().equals(transport.cluster()) || !hello.to().equals(transport.self())) {
-            throw new IllegalArgumentException("it wants node " + hello.to() + " of cluster '" + hello.cluster()
-                    + "'; this is node " + transport.self() + " of cluster '" + transport.cluster() + "'");
+            throw new IllegalArgumentException("the peer expects node " + hello.to() + " of cluster '" + hello.cluster()
+                    + "', but this is node " + transport.self() + " of cluster '" + transport.cluster() + "'");
         }
         decoder.allow(LogTransport.MAX_FRAME_BYTES);
         transport.accepted(hello.from(), context.channel());

@@ -145,7 +145,8 @@ public final class NettyLogTransport implements LogTransport {
         ChannelFuture bound = bootstrap.bind(settings.bind()).awaitUninterruptibly();
         Throwable cause = bound.cause();
         if (cause != null) {
-            throw new IOException("the log cannot listen on " + settings.bind() + ": " + cause.getMessage(), cause);
+            throw new IOException(
+                    "the Raft log cannot listen on " + settings.bind() + ": " + cause.getMessage(), cause);
         }
         server = bound.channel();
     }

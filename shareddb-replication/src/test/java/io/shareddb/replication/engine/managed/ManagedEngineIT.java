@@ -138,12 +138,12 @@ class ManagedEngineIT {
         try (ManagedEngine engine = new ManagedEngine(config)) {
             assertThatThrownBy(engine::start)
                     .hasMessageContaining("data of MariaDB 12.3.1 in")
-                    .hasMessageContaining("engines do not go back");
+                    .hasMessageContaining("cannot be downgraded");
         }
         try (ManagedEngine engine =
                 new ManagedEngine(TestEngine.config(directory.resolve("x")).withOptions(List.of("--no-such-option")))) {
             assertThatThrownBy(engine::start)
-                    .hasMessageContaining("engine ended while it started")
+                    .hasMessageContaining("engine exited during startup")
                     .hasMessageContaining("no-such-option");
         }
         Path file = Files.writeString(directory.resolve("file"), "");

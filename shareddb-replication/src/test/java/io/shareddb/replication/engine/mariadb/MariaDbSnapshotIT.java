@@ -141,7 +141,7 @@ class MariaDbSnapshotIT {
         byte[] half = Arrays.copyOf(copy.toByteArray(), copy.size() / 2);
         assertThatThrownBy(() -> load(half))
                 .isInstanceOf(SnapshotFormatException.class)
-                .hasMessageContaining("cut off");
+                .hasMessageContaining("truncated");
         Engine administration = target.administration();
         assertThatThrownBy(administration::prepare).isInstanceOf(IncompleteCopyException.class);
         assertThatThrownBy(() -> administration.prepareToLead(9)).isInstanceOf(IncompleteCopyException.class);

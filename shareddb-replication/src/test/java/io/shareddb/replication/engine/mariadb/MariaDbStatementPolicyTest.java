@@ -217,7 +217,7 @@ class MariaDbStatementPolicyTest {
         Refusal refusal =
                 refuse("SET @@GLOBAL.Rpl_Semi_Sync_Master_Timeout = 10").orElseThrow();
         assertThat(refusal.statement()).isEqualTo("SET rpl_semi_sync_*");
-        assertThat(refusal.reason()).contains("commits wait for a majority");
+        assertThat(refusal.reason()).contains("commits must wait for a quorum");
         assertThat(refuse("shutdown").orElseThrow().statement()).isEqualTo("SHUTDOWN");
         assertThat(refuse("reset   master").orElseThrow().statement()).isEqualTo("RESET MASTER");
     }

@@ -129,7 +129,7 @@ class MySqlEngineIT {
                 assertThat(administration.state().following()).isTrue();
                 assertThatThrownBy(() -> administration.applyInParallel(false))
                         .isInstanceOf(EngineException.class)
-                        .hasMessageContaining("held by a copy");
+                        .hasMessageContaining("paused for a copy");
                 ApplierLock.release(copy);
             }
             assertThat(administration.state().following()).isFalse();

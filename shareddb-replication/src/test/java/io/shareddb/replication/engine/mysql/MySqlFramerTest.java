@@ -83,7 +83,7 @@ class MySqlFramerTest {
         refuses(event(4, 50), "has no end");
         refuses(hex(GTID), "has no end");
         assertThat(next(event(30, 198))).isEqualTo(END);
-        refuses(hex(GTID), UUID + ":28 comes again");
+        refuses(hex(GTID), UUID + ":28 occurs twice");
     }
 
     private void refuses(ByteBuf event, String message) {

@@ -138,6 +138,6 @@ class StoppedLogTest {
         }
         assertThatThrownBy(() -> StoppedLog.open(directory.resolve("nothing")))
                 .isInstanceOf(LogCorruptException.class)
-                .hasMessageContaining("holds no log");
+                .hasMessageContaining("holds no Raft log");
     }
 }

@@ -58,7 +58,7 @@ public final class LibraryErrors extends AppenderBase<ILoggingEvent> implements 
     private static boolean isFault(@Nullable IThrowableProxy thrown) {
         for (IThrowableProxy at = thrown; at != null; at = at.getCause()) {
             if (at.getClassName().equals(MemoryDisk.Fault.class.getName())
-                    || String.valueOf(at.getMessage()).contains("the log's disk failed before")) {
+                    || String.valueOf(at.getMessage()).contains("the disk of the Raft log failed earlier")) {
                 return true;
             }
         }

@@ -150,10 +150,10 @@ class NettyLogTransportTest {
                 .anyMatch(text -> text.startsWith("b has no connection with node a at")
                         && text.contains("its certificate (CN=a of CN=shareddb authority "))
                 .anyMatch(text -> text.startsWith("a has no connection with a peer at /127.0.0.1:")
-                        && text.contains("it refuses our certificate")
+                        && text.contains("it rejects this node's certificate")
                         && text.endsWith("is CLUSTER_SECRET the same on all nodes?"))
                 .anyMatch(text -> text.startsWith("b has no connection with a peer at")
-                        && text.contains("it refuses our certificate"));
+                        && text.contains("it rejects this node's certificate"));
     }
 
     private List<String> fourWarnings() throws InterruptedException {
@@ -187,7 +187,7 @@ class NettyLogTransportTest {
         Node plain = start("b", "test", Optional.<NodeTls>empty());
         plain.send(a.id(), "let me in");
         assertThat(warnings.poll(20, TimeUnit.SECONDS))
-                .contains("it does not speak TLS")
+                .contains("it does not use TLS")
                 .contains("CLUSTER_TLS");
         assertThat(a.received()).isEmpty();
     }

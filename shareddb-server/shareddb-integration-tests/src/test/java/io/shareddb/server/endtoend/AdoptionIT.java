@@ -141,7 +141,7 @@ class AdoptionIT {
         cluster.startNodes();
         for (TestNode node : cluster.nodes()) {
             Poll.until(
-                    () -> "refused: " + node.status(), LONG, () -> node.reason().contains("They differ"));
+                    () -> "refused: " + node.status(), LONG, () -> node.reason().contains("The engines differ"));
             assertThat(node.reason())
                     .startsWith("2 engines hold data: ")
                     .contains("database office is on node2 only", "table rental.payment is on node1 only")
@@ -167,7 +167,7 @@ class AdoptionIT {
         Files.writeString(data.resolve("ibdata1"), "precious");
         cluster.node(0).start();
         assertThatThrownBy(cluster::awaitReady)
-                .hasMessageContaining(data + " holds an engine's files, but this node is in no cluster yet");
+                .hasMessageContaining(data + " holds an engine's files, but this node is not in a cluster yet");
         assertThat(data.resolve("ibdata1")).hasContent("precious");
     }
 

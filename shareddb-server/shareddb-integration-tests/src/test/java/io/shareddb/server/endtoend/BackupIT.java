@@ -190,7 +190,8 @@ class BackupIT {
         assertThat(preview.contains("the log is enough")).as(preview).isEqualTo(byLog);
         backups.rollBack(seq, "inverted");
         assertEverywhere("inverted", expected);
-        assertThat(Files.readString(cluster.leader().layout().operatorLog())).doesNotContain("warns of values");
+        assertThat(Files.readString(cluster.leader().layout().operatorLog()))
+                .doesNotContain("reported warnings for values");
     }
 
     private void assertLoadsWithTheClientProgram(JsonNode backup, String database) throws Exception {
@@ -249,7 +250,7 @@ class BackupIT {
         ApiClient.Answer started = backups.api().send("POST", "/v1/restore", BackupClient.rollback(seq, "raced"));
         awaitStatement("LOCK TABLES");
         execute("CREATE TRIGGER late BEFORE INSERT ON t FOR EACH ROW SET @n = 1", "UNLOCK TABLES");
-        assertThat(backups.failure(started)).contains("a definition changed", "Nothing was changed");
+        assertThat(backups.failure(started)).contains("the schema changed", "Nothing was changed");
     }
 
     @Test
@@ -383,7 +384,7 @@ class BackupIT {
                 .json()
                 .at("/health/sentence")
                 .asText()
-                .contains("a restore refuses writes"));
+                .contains("writes are refused during a restore"));
         Processes.kill(leader.operatorPid());
         cluster.awaitHealthy();
         connection.abort(Runnable::run);

@@ -232,7 +232,7 @@ class ChangesIT {
             assertThatThrownBy(reader("app").at("", 4)::read).hasMessageContaining("REPLICATION SLAVE");
             assertThatThrownBy(reader("cdc").at("../binlog.000001", 4)::read)
                     .hasMessageContaining("unknown binlog file");
-            assertThatThrownBy(reader("cdc").at("shareddb.0", 4)::read).hasMessageContaining("lacks earlier");
+            assertThatThrownBy(reader("cdc").at("shareddb.0", 4)::read).hasMessageContaining("needs earlier");
             assertThatThrownBy(reader("cdc").at("shareddb.1", 5)::read).hasMessageContaining("no event begins");
             assertThat(api().get("/v1/changes?tables=shareddb.tokens").status()).isEqualTo(400);
         }

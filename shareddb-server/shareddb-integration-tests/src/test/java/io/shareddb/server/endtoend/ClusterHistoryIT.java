@@ -111,7 +111,7 @@ class ClusterHistoryIT {
                     "/*! COMMIT */",
                     "CALL p()",
                     "DROP TABLE t")) {
-                assertThatThrownBy(() -> statement.execute(sql), "%s", sql).hasMessageContaining("has a token");
+                assertThatThrownBy(() -> statement.execute(sql), "%s", sql).hasMessageContaining("has a commit token");
             }
             assertThatThrownBy(() -> statement.execute("COMMIT nonsense")).hasMessageContaining("syntax");
             assertThat(CutCommits.token(statement)).isEqualTo(kept);

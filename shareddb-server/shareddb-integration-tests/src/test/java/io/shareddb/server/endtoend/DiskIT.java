@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose disk becomes full. */
 @Tag(Tags.SOAK) // mounts file systems
-@ExpectedLog("no more writes until there is room")
+@ExpectedLog("stores no writes until space is freed")
 class DiskIT {
 
     private static final int MEGABYTE = 1 << 20;

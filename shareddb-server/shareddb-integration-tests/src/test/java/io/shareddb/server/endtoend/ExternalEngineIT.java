@@ -68,11 +68,11 @@ class ExternalEngineIT {
             engines.get(1).start();
             Poll.until(() -> "it says what it waits for: " + cluster.node(2).status(), LONG, () -> cluster.node(2)
                     .reason()
-                    .contains("waits for its engine: the engine at 127.0.0.1:"
+                    .contains("waiting for its engine: the engine at 127.0.0.1:"
                             + engines.get(2).port()));
             Poll.until(() -> "another says so, too: " + cluster.node(0).status(), LONG, () -> cluster.node(0)
                     .reason()
-                    .contains("what the engine holds is not known yet of node3"));
+                    .contains("the engine has not been examined yet on node3"));
             boolean never = new CountDownLatch(1).await(LATE, TimeUnit.SECONDS);
             assertThat(never).isFalse();
             engines.get(2).start();

@@ -24,7 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
  * can.
  */
 @Tag(Tags.SOAK) // mounts file systems
-@ExpectedLog({"the disk of", "the log of", "exit code", "No space left", "Input/output error", "Read-only file system"})
+@ExpectedLog({
+    "the disk of",
+    "the Raft log of",
+    "exit code",
+    "No space left",
+    "Input/output error",
+    "Read-only file system"
+})
 class FailingDiskIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final int WRITERS = 3;

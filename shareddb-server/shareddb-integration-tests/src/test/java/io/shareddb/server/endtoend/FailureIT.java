@@ -212,7 +212,7 @@ class FailureIT {
                 HEALED,
                 () -> node.lastExitCode().orElse(0) == 5);
         assertThat(Files.readString(node.layout().operatorLog()))
-                .contains("the log of " + node.name(), "File too large");
+                .contains("the Raft log of " + node.name(), "File too large");
     }
 
     private static void survive(String table, Harm harm) throws Exception {

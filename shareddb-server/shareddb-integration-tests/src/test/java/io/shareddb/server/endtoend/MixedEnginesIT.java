@@ -20,7 +20,7 @@ class MixedEnginesIT {
             cluster.node(0).set(Setting.ENGINE_BINARY, "");
             cluster.startNodes();
             for (TestNode node : cluster.nodes()) {
-                awaitReason(node, "the engines do not fit together: node1 has " + MARIADB + ", node2 has " + MYSQL);
+                awaitReason(node, "the engines are incompatible: node1 has " + MARIADB + ", node2 has " + MYSQL);
             }
         }
     }
@@ -30,7 +30,7 @@ class MixedEnginesIT {
         try (TestCluster cluster = TestCluster.builder().nodes(1).build()) {
             cluster.node(0).set(Setting.ENGINE_BINARY, "").start();
             cluster.awaitHealthy();
-            awaitReason(cluster.addNode().start(), "its engine is " + MYSQL + ", the cluster's " + MARIADB);
+            awaitReason(cluster.addNode().start(), "its engine is " + MYSQL + ", but the cluster uses " + MARIADB);
         }
     }
 

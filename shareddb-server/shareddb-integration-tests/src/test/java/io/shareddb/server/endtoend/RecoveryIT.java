@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Two of three nodes are lost for good while clients write: the third says so, is recovered, and gets company again.
  */
-@ExpectedLog({"was left behind", "goes on for this one without this node"})
+@ExpectedLog({"was left behind", "reports that this cluster was recovered"})
 class RecoveryIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String ROWS = "SELECT number FROM drill.numbers ORDER BY number";
@@ -105,7 +105,7 @@ class RecoveryIT {
         assertThat(done.exitCode()).as(done.output()).isZero();
         assertThat(done.output()).contains("Done: [" + survivor.name());
         String again = recover(survivor).output();
-        assertThat(again).contains("nothing has to be recovered");
+        assertThat(again).contains("no recovery is needed");
 
         survivor.start();
         cluster.awaitHealthy();
@@ -164,6 +164,6 @@ class RecoveryIT {
             });
             assertThat(Engines.column(statement, eventual)).isNotEmpty();
         }
-        survivor.await("says why", own -> own.path("reason").asText().contains("1 of 3 voters in sight"));
+        survivor.await("says why", own -> own.path("reason").asText().contains("1 of 3 voters reachable"));
     }
 }

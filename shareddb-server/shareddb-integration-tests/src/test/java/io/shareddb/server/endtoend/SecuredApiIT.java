@@ -79,7 +79,7 @@ class SecuredApiIT {
             assertThat(send("GET", "/v1/login", "", cookie).statusCode()).isEqualTo(401);
             Poll.until("everything is encrypted again", LIMIT, () -> send("GET", "/v1/events", "", ROOT)
                     .body()
-                    .contains("encrypted with the present CLUSTER_SECRET"));
+                    .contains("encrypted with the current CLUSTER_SECRET"));
         }
         try (SharedDbNode node = start("the second secret", "")) {
             node.awaitReady(LIMIT);

@@ -136,7 +136,7 @@ class SelfHealingIT {
                     String reason = reason(node);
                     return cluster.node(node).state().equals("FAILED")
                             && reason.contains(damaged[node] + " is damaged at offset ")
-                            && reason.contains("waits for a leader");
+                            && reason.contains("waiting for a leader");
                 });
             }
             assertThat(List.of(id(nodes[0]), id(nodes[1]))).isEqualTo(former);
@@ -160,7 +160,7 @@ class SelfHealingIT {
     }
 
     @Test
-    @ExpectedLog("the engine does not start")
+    @ExpectedLog("the engine failed to start")
     void engineWhoseFilesAreDamagedIsFilledAgain() throws Exception {
         RowWriters writers = RowWriters.start(cluster, "engine", WRITERS);
         try (writers) {
@@ -171,7 +171,7 @@ class SelfHealingIT {
             int logged = Files.readString(log).length();
             harm(harmed -> DamagedFiles.cutEngine(cluster.node(harmed).layout()), node);
             Poll.until(() -> "it says so; " + cluster.describe(), HEALED, () -> reason(node)
-                    .contains("the engine does not start"));
+                    .contains("the engine failed to start"));
             Poll.until(() -> "it follows again; " + cluster.describe(), HEALED, () -> serves(node));
             assertThat(id(node)).isEqualTo(former);
             assertThat(Files.readString(log).substring(logged)).contains("loaded: form=FILES");

@@ -31,7 +31,7 @@ class TrustIT {
                             && says(
                                     node.layout().operatorLog(),
                                     node.name() + " has no connection with a peer at 127.0.0.1:",
-                                    "it refuses our certificate",
+                                    "it rejects this node's certificate",
                                     ADVICE));
         }
     }

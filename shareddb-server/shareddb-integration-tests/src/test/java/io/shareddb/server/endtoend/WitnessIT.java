@@ -104,6 +104,6 @@ class WitnessIT {
                     .containsKey("table `pair`.`numbers`");
         }
         String log = Files.readString(witness.layout().operatorLog());
-        assertThat(log).as("it was elected for its log").contains("hands leadership to");
+        assertThat(log).as("it was elected for its log").contains("transfers leadership to");
     }
 }

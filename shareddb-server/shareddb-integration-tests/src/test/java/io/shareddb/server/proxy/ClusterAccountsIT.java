@@ -308,7 +308,7 @@ class ClusterAccountsIT {
             for (String sql : dump) {
                 statement.execute(sql);
                 SQLWarning warning = statement.getWarnings();
-                warnings += String.valueOf(warning).contains("Shared DB passed over") ? 1 : 0;
+                warnings += String.valueOf(warning).contains("Shared DB skipped") ? 1 : 0;
                 statement.clearWarnings();
             }
         }

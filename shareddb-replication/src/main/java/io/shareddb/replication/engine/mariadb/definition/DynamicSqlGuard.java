@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
  * such a routine works on any MariaDB. Stateless.
  */
 final class DynamicSqlGuard {
-    private static final String ADVICE = "from dynamic SQL; send it as a statement of its own";
+    private static final String ADVICE = "from dynamic SQL; send it as a separate statement";
     private static final String REFUSAL =
             "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1290, MESSAGE_TEXT='Shared DB cannot replicate this " + ADVICE
                     + "'";

@@ -40,8 +40,9 @@ final class ExactAlter {
     private static final String UNLOCK = "UNLOCK TABLES";
     private static final String FILL_RECIPE = "Shared DB cannot compute this default for existing rows:"
             + " add the column without it, fill it by UPDATE, then set the default";
-    private static final String ORDER_RECIPE = "Shared DB cannot number these rows alike on all nodes:"
-            + " create a new table with the key, fill it by INSERT ... SELECT, then rename it";
+    private static final String ORDER_RECIPE =
+            "Shared DB cannot number these rows identically on all nodes: create a new table"
+                    + " with the key, fill it by INSERT ... SELECT, then rename it";
     private static final String PRIVILEGE_RECIPE =
             "Shared DB must know whether this table has triggers: grant the privilege TRIGGER on it to this account";
 

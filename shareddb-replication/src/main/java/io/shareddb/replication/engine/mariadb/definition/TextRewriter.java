@@ -53,15 +53,16 @@ final class TextRewriter {
     private static final Pattern NEVER_COPIES = Pattern.compile("(?i) ALGORITHM (= )?(INPLACE|NOCOPY|INSTANT)\\b");
     private static final Refusal ONLINE_COPY = new Refusal(
             "LOCK=NONE on a partitioned table",
-            "if the engine copies it, it keeps rows that others roll back; add ALGORITHM=INPLACE, or leave LOCK out");
+            "a copying ALTER TABLE would keep rows that other sessions roll back; add"
+                    + " ALGORITHM=INPLACE, or omit LOCK");
     private static final Pattern LOCAL_HISTORY =
             Pattern.compile("(?i) BIGINT [^,]{0,100}AS ROW START| BY SYSTEM_TIME LIMIT ");
     private static final Refusal VERSIONING = new Refusal(
             "system versioning by transaction ids or with partitions by LIMIT",
-            "each engine would keep another history; use TIMESTAMP(6) columns, and partitions by INTERVAL");
+            "each engine would keep a different history; use TIMESTAMP(6) columns, and" + " partitions by INTERVAL");
     private static final Refusal ORACLE = new Refusal(
             "this ALTER TABLE under sql_mode=ORACLE",
-            "other nodes would compute other values for existing rows; send it under another sql_mode");
+            "other nodes would compute different values for existing rows; use another sql_mode");
 
     private final SessionFacts session;
     private final boolean backslashEscapes;
