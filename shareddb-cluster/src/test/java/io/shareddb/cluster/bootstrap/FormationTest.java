@@ -386,11 +386,11 @@ class FormationTest {
                 .allMatch(node -> node.reason()
                                 .contains("node1 (shop: 1 table, about 120 rows) and node3 (office: 0 tables,"
                                         + " about 0 rows, shop: 1 table, about 80 rows). The engines differ:"
- + " database office is on node3 only;"
+                                        + " database office is on node3 only;"
                                         + " rows of table shop.goods: 121 on node1, 81 on node3;"
                                         + " rows of table shop.price: same count, different values;"
                                         + " view shop.list is defined differently;"
-                                        + " not compared for want of time, being large: table shop.history")
+                                        + " too large to compare in time: table shop.history")
                         && node.reason().contains("DELETED"))
                 .noneMatch(node -> node.reason().contains("office.open"));
     }

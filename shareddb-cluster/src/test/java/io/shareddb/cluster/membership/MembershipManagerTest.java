@@ -102,7 +102,8 @@ class MembershipManagerTest {
         answering.put(d.api(), d);
         found = FoundEngine.empty(EngineKind.of("MySQL", "9.7.4"));
         assertThat(refusal(join(d)))
-                .contains("its engine is MySQL 9.7.4, the cluster's MariaDB 11.4.5 (expected: any MariaDB 11.4)");
+                .contains(
+                        "its engine is MySQL 9.7.4, but the cluster uses MariaDB 11.4.5 (expected: any MariaDB 11.4)");
         found = FoundEngine.empty(EngineKind.of("MariaDB", "11.8.2-MariaDB"));
         assertThat(refusal(join(d))).contains("its engine is MariaDB 11.8.2");
         assertThat(log.changes).isEmpty();

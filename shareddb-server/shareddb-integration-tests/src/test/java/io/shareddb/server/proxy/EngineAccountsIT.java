@@ -235,7 +235,7 @@ class EngineAccountsIT {
         String method = engine.isMariaDb() ? "unix_socket" : "sha256_password";
         engine.execute("SET sql_log_bin = 0", "CREATE USER bob@'%' IDENTIFIED WITH " + method);
         assertThat(refusal(leader.port(), BOB, ""))
-                .startsWith("1045 Access denied for user 'bob'@'127.0.0.1': its method " + method);
+                .startsWith("1045 Access denied for user 'bob'@'127.0.0.1': its authentication plugin " + method);
     }
 
     @Test
