@@ -1,29 +1,59 @@
-# One node of three, on a machine of its own:
+# The Shared DB image: an operator, a Java runtime and Debian's MariaDB. docs/how-to/docker.md explains its use.
+#
 #   docker build -t shareddb .
-#   docker run --name node1 -p 3307:3307 -p 7071:7071 -p 7072:7072 -e DB_INIT_PASS=... -e CLUSTER_SECRET=... \
-#       -e NODE_NAME=node1 -e ADVERTISE_HOST=10.0.0.1 -e PEERS=10.0.0.1,10.0.0.2,10.0.0.3 -e WHITELIST=10.0.0.0/8 -v data:/data shareddb
-#   docker exec node1 java -jar /app/shareddb-server.jar status
-# With -p 8008:8008 probes and metrics answer other machines; the rest does with UI_TLS and WHITELIST.
-FROM debian:bookworm-slim AS build
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven
-WORKDIR /build
-COPY . .
-RUN mvn -q -B -pl shareddb-server -am package -Dmaven.test.skip=true
+#   docker run -p 3307:3307 -e DB_INIT_PASS=yourpassword shareddb
+#
+# With --build-arg PREBUILT=true, the build takes the jars that "mvn -Pimage package" has left in the working tree.
+ARG BASE=debian:bookworm-slim
 
-FROM debian:bookworm-slim
-# The JRE, and what MariaDB's binaries need beyond the base image.
+FROM ${BASE} AS tools
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends openjdk-17-jre-headless libaio1 libncurses6 libnuma1 \
-    && rm -rf /var/lib/apt/lists/* \
-    && useradd --system --uid 7071 --home-dir /data shareddb \
-    && install -d -o shareddb -g shareddb /data /engine-cache
-COPY --from=build /build/shareddb-server/target/shareddb-server.jar /build/shareddb-server/target/operator.jvm /app/
-COPY --from=build /build/shareddb-server/target/lib /app/lib
-COPY --from=build /build/shareddb-server/target/engines /app/engines
-USER shareddb
-ENV DATA_DIR=/data BIND_ADDRESS=0.0.0.0 ENGINE_CACHE=/engine-cache
-EXPOSE 3307 7071 7072 8008
+    && apt-get install -y --no-install-recommends openjdk-17-jdk-headless binutils
+RUN apt-get update \
+    && apt-get install -y --no-install-recommends jq unzip
+COPY docs/deploy/docker/build/link-runtime /usr/local/bin/
+RUN link-runtime /opt/shareddb/java
+
+FROM ${BASE} AS system
+COPY docs/deploy/docker/build/install-system /tmp/
+RUN /tmp/install-system && rm /tmp/install-system
+
+FROM tools AS application
+ARG PREBUILT=false
+RUN [ "$PREBUILT" = true ] || { apt-get update && apt-get install -y --no-install-recommends maven; }
+WORKDIR /source
+COPY . .
+RUN [ "$PREBUILT" = true ] || { rm -rf shareddb-server/target \
+    && mvn -q -B -Pimage -pl shareddb-server -am package -Dmaven.test.skip=true; }
+COPY --from=system /var/lib/dpkg/status /system/status
+RUN docs/deploy/docker/build/assemble /opt/shareddb /system
+
+FROM system AS complete
+COPY --from=application /opt/shareddb /opt/shareddb
+COPY docs/deploy/docker/build/record-classes /tmp/
+RUN ln -s /opt/shareddb/bin/* /usr/local/bin/ && /tmp/record-classes && rm -rf /tmp/*
+
+# Copying the result into an empty image drops the files that earlier layers deleted.
+FROM scratch
+COPY --from=complete / /
+ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
+    LANG=C.UTF-8 \
+    MALLOC_ARENA_MAX=2 \
+    DATA_DIR=/data \
+    BIND_ADDRESS=0.0.0.0 \
+    ENGINE_BINARY=/usr/sbin/mariadbd \
+    INIT_SQL_DIR=/docker-entrypoint-initdb.d
+USER 7071:7071
 VOLUME /data
-STOPSIGNAL SIGTERM
-ENTRYPOINT ["java", "@/app/operator.jvm", "-jar", "/app/shareddb-server.jar"]
+EXPOSE 3307 7071 8008
+HEALTHCHECK --interval=5s --timeout=5s --start-period=5m --retries=6 CMD ["shareddb-healthcheck"]
+ENTRYPOINT ["shareddb"]
 CMD ["server"]
+ARG VERSION=development
+ARG REVISION=unknown
+LABEL org.opencontainers.image.title="Shared DB" \
+    org.opencontainers.image.description="A MySQL-compatible database that Raft replicates across several machines" \
+    org.opencontainers.image.version="${VERSION}" \
+    org.opencontainers.image.revision="${REVISION}" \
+    io.shareddb.image.sbom="/opt/shareddb/sbom.cdx.json" \
+    io.shareddb.image.notice="/opt/shareddb/NOTICE"
