@@ -8,6 +8,9 @@ public final class Tags {
     /** Needs a container, another language's client or an external tool. Runs under {@code -Pcompat} only. */
     public static final String COMPAT = "compat";
 
+    /** Tests the container image or the Compose files. It accompanies {@link #COMPAT}, and needs a Docker daemon. */
+    public static final String CONTAINER = "container";
+
     /** Takes very long, mounts a disk or moves huge values. Runs under {@code -Psoak} only. */
     public static final String SOAK = "soak";
 

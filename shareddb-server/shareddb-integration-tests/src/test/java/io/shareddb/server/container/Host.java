@@ -1,0 +1,80 @@
+package io.shareddb.server.container;
+
+import io.shareddb.junit.internal.Poll;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** A client on the Docker host, which reaches nodes through their published ports. */
+final class Host {
+    static final Duration LIMIT = Duration.ofMinutes(3);
+
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private Host() {}
+
+    static Connection connect(int port, String password) throws SQLException {
+        return DriverManager.getConnection(
+                "jdbc:mysql://127.0.0.1:" + port + "/?connectTimeout=5000&socketTimeout=15000", "root", password);
+    }
+
+    /** Runs {@code sql} as root, and returns the first column of its result. */
+    static List<String> sql(int port, String password, String sql) throws SQLException {
+        List<String> values = new ArrayList<>();
+        try (Connection connection = connect(port, password);
+                Statement statement = connection.createStatement()) {
+            if (statement.execute(sql)) {
+                try (ResultSet rows = statement.getResultSet()) {
+                    while (rows.next()) {
+                        values.add(rows.getString(1));
+                    }
+                }
+            }
+        }
+        return values;
+    }
+
+    /** Waits until {@code sql} returns the single value {@code expected}. */
+    static void awaitValue(int port, String password, String sql, String expected) {
+        Poll.until(sql + " returns " + expected + " on port " + port, LIMIT, () -> sql(port, password, sql)
+                .equals(List.of(expected)));
+    }
+
+    /** Requests {@code path} over plain HTTP, as a browser does. */
+    static HttpResponse<String> get(int port, String path) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .header("Accept", "text/html")
+                .timeout(Duration.ofSeconds(5))
+                .build();
+        return HTTP.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** Returns the first of {@code count} consecutive free ports below the range of ephemeral ports. */
+    static int freePorts(int count) {
+        return IntStream.iterate(17_300, first -> first < 20_000, first -> first + count)
+                .filter(first -> IntStream.range(first, first + count).allMatch(Host::isFree))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port)) {
+            return socket.isBound();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.shareddb.server.container;
+
+import io.shareddb.replication.engine.managed.EngineBinaries;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Builds the images that the tests run. Thread-safe. */
+final class Images {
+    private static final Logger log = LoggerFactory.getLogger(Images.class);
+
+    /** Copies the installation in {@code BASE} with the libraries that it brings along. */
+    private static final String COPY_MYSQL = """
+            to=root/opt/mysql
+            mkdir -p $to/bin $to/lib/plugin $to/share
+            cp "$SERVER" $to/bin/mysqld
+            cp -rL "$BASE"/share/mysql* $to/share
+            for plugin in semisync_source mysql_clone component_reference_cache; do
+                find "$BASE/lib" -name $plugin.so -exec cp {} $to/lib/plugin ';'
+            done
+            ldd "$SERVER" | grep -o "$BASE/[^ ]*" | xargs -I{} cp -L {} $to/lib
+            """;
+
+    private static @Nullable String sharedDb;
+
+    private Images() {}
+
+    /**
+     * Builds the Dockerfile once, and returns the image's name. The build reuses the jars if Maven ran with the profile
+     * {@code image}. The property {@code shareddb.test.image} names an existing image instead.
+     */
+    static synchronized String sharedDb() throws IOException, InterruptedException {
+        if (sharedDb == null) {
+            sharedDb = System.getProperty("shareddb.test.image");
+        }
+        if (sharedDb == null) {
+            boolean prebuilt = Files.exists(Shell.REPOSITORY.resolve("shareddb-server/target/bom.json"));
+            Shell.ROOT.run("docker build --build-arg PREBUILT=" + prebuilt + " -t shareddb:test .");
+            sharedDb = "shareddb:test";
+        }
+        return sharedDb;
+    }
+
+    /**
+     * Returns {@code stock} if the daemon has that image. Otherwise builds an imitation from Debian's MariaDB or from
+     * the {@code mysqld} on the {@code PATH}, and returns its name.
+     *
+     * @param context an empty directory for the build
+     */
+    static String engine(String stock, Path context) throws IOException, InterruptedException {
+        if (Shell.ROOT.succeeds("docker image inspect " + stock)) {
+            return stock;
+        }
+        String product = stock.substring(0, stock.indexOf(':'));
+        log.info("The daemon does not have {}, so the test uses an imitation.", stock);
+        Path files = Path.of("src/test/resources/stock-engine").toAbsolutePath();
+        Shell shell = new Shell(context, Map.of("FILES", files.toString()));
+        shell.run("mkdir root; cp \"$FILES/Dockerfile\" .; cp \"$FILES/entrypoint\" root");
+        if (product.equals("mysql")) {
+            EngineBinaries mysql = EngineBinaries.find("mysqld");
+            String server = mysql.server().toString();
+            new Shell(context, Map.of("SERVER", server, "BASE", mysql.base().toString())).run(COPY_MYSQL);
+        }
+        String imitation = "shareddb-imitation:" + product;
+        shell.run("chmod -R a+rX root; docker build -t " + imitation + " .");
+        return imitation;
+    }
+}
