@@ -1,5 +1,10 @@
 package io.shareddb.server.launcher;
 
+import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.engine.managed.EngineBinaries;
+import io.shareddb.server.config.EngineConfig;
+import io.shareddb.server.launcher.terminal.CommandException;
+import io.shareddb.server.launcher.terminal.ExitCodes;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -8,7 +13,6 @@ import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -33,24 +37,38 @@ record Distribution(Path jar) {
         }
     }
 
-    /** The jar in {@code engines/} that is made for this platform; empty if there is none. */
+    /** Returns the jar of the packaged engine in {@code engines/}, if there is one. */
     Optional<Path> engineJar() {
-        String os = System.getProperty("os.name").toLowerCase(Locale.ROOT);
-        String platform = os.startsWith("linux") ? "linux" : os.startsWith("mac") ? "mac" : "win";
         Path engines = jar.resolveSibling("engines");
         if (!Files.isDirectory(engines)) {
             return Optional.empty();
         }
         try (Stream<Path> files = Files.list(engines)) {
-            return files.filter(file -> file.getFileName().toString().contains("-db-" + platform)
+            return files.filter(file -> file.getFileName().toString().contains("-db-linux")
                             && file.toString().endsWith(".jar"))
                     .max(Comparator.naturalOrder());
         } catch (IOException e) {
-            return Optional.empty(); // the node says that it has no engine
+            return Optional.empty(); // the node looks for an installed engine
         }
     }
 
-    /** A command that runs this program in a JVM of its own, set up for an operator. */
+    /**
+     * Returns the engine that a node runs if {@code ENGINE_BINARY} is not set.
+     *
+     * @throws CommandException if the machine has no usable engine
+     */
+    EngineBinaries defaultEngine(EngineConfig config) {
+        try {
+            return config.jar()
+                    .or(this::engineJar)
+                    .map(engine -> EngineBinaries.ofJar(engine, config.cache()))
+                    .orElseGet(() -> EngineBinaries.ofClassPath(config.cache()));
+        } catch (EngineException e) {
+            throw new CommandException(ExitCodes.CANNOT_START, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns the command that runs this program in a new JVM with the flags of an operator. */
     List<String> operatorCommand(Path nodeDirectory, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -2,6 +2,7 @@ package io.shareddb.server.launcher;
 
 import io.netty.util.NetUtil;
 import io.shareddb.cluster.repair.LogReplacedException;
+import io.shareddb.replication.engine.managed.NoEngineException;
 import io.shareddb.server.InitialDataException;
 import io.shareddb.server.SharedDbNode;
 import io.shareddb.server.config.NodeConfig;
@@ -86,6 +87,9 @@ final class ServerCommand implements Callable<Integer> {
                 if (failure.get() instanceof InitialDataException) {
                     throw new CommandException(
                             ExitCodes.NODE_FAILED, String.valueOf(failure.get().getMessage()));
+                }
+                if (failure.get() instanceof NoEngineException missing) {
+                    throw new CommandException(ExitCodes.CANNOT_START, String.valueOf(missing.getMessage()));
                 }
                 if (!(failure.get() instanceof LogReplacedException)) {
                     log.error("{} failed", config.nodeName(), failure.get());

@@ -1,6 +1,9 @@
 package io.shareddb.server.launcher;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.replication.engine.managed.EngineBinaries;
+import io.shareddb.server.config.EngineConfig;
+import io.shareddb.server.config.LoggingConfig;
 import io.shareddb.server.config.NodeConfig;
 import io.shareddb.server.config.Setting;
 import io.shareddb.server.launcher.ClusterPlan.NodePlan;
@@ -132,14 +135,27 @@ final class UpCommand implements Callable<Integer> {
             Preflight.checkPorts(plan.nodes());
             Password secret = PasswordFile.of(home, password);
             ClusterSecretFile.findOrMake(home);
-            NodeConfig.read(
-                    Map.of(), plan.settings(plan.nodes().get(0), secret.text())); // names what is wrong in --set
+            checkEngine(
+                    NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), secret.text()))
+                            .engine(),
+                    terminal);
             terminal.print("Starting " + plan.nodes().size() + " nodes in " + home);
             if (secret.generated()) {
                 terminal.print("Password of root: " + secret.text() + "   (kept in " + home.resolve("password") + ")");
             }
             run(plan, secret, terminal, began);
             return ExitCodes.OK;
+        }
+    }
+
+    /** Fails before any node starts if the machine has no engine, and reports the use of an installed one. */
+    private static void checkEngine(EngineConfig config, Terminal terminal) {
+        if (config.binary().isEmpty() && config.external().isEmpty()) {
+            LoggingSetup.apply(new LoggingConfig(Optional.empty(), "ERROR", false));
+            EngineBinaries engine = Distribution.current().defaultEngine(config);
+            if (!engine.server().startsWith(config.cache().toAbsolutePath())) {
+                terminal.print("Using the installed " + engine.describe() + " at " + engine.server());
+            }
         }
     }
 

@@ -1,0 +1,10 @@
+package io.shareddb.replication.engine.managed;
+
+import io.shareddb.replication.engine.EngineException;
+
+/** Signals that this machine has no usable engine program. The message says what to install. */
+public final class NoEngineException extends EngineException {
+    NoEngineException(String message) {
+        super(message);
+    }
+}
