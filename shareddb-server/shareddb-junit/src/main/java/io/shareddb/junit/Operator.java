@@ -1,6 +1,7 @@
 package io.shareddb.junit;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.OptionalInt;
 
@@ -14,6 +15,11 @@ interface Operator {
 
     /** Sends SIGKILL to the operator and its engine, and returns when both have ended. */
     void kill();
+
+    /** Selects the {@code shareddb-server.jar} of the next {@link #start}. */
+    default void useLauncher(Path jar) {
+        throw new IllegalStateException("only a node in NodeMode.PROCESS can run another launcher");
+    }
 
     /** Returns the exit code of the last process that ended without {@link #stop} or {@link #kill}. */
     default OptionalInt lastExitCode() {

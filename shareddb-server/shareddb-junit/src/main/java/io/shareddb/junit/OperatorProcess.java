@@ -47,6 +47,7 @@ final class OperatorProcess implements Operator {
     private final Path output;
     private @Nullable ProcessBuilder wanted; // guarded by this; null while the operator is to stay down
     private @Nullable Process process; // guarded by this
+    private String launcher = System.getProperty("shareddb.launcher", "not set"); // guarded by this
     private OptionalInt lastExitCode = OptionalInt.empty(); // guarded by this
 
     /** @param output receives standard output and standard error */
@@ -68,8 +69,12 @@ final class OperatorProcess implements Operator {
         launch(builder);
     }
 
+    @Override
+    public synchronized void useLauncher(Path jar) {
+        launcher = jar.toString();
+    }
+
     private List<String> command() {
-        String launcher = System.getProperty("shareddb.launcher", "not set");
         Path jar = Path.of(launcher).toAbsolutePath().normalize();
         if (!Files.isRegularFile(jar)) {
             throw new IllegalStateException("shareddb.launcher: " + launcher

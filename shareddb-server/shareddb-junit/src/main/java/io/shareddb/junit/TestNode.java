@@ -127,6 +127,17 @@ public final class TestNode {
                 .set(Setting.CLUSTER_PORT, String.valueOf(api));
     }
 
+    /**
+     * Selects the version of Shared DB for the next {@link #start}.
+     *
+     * @param jar {@code shareddb-server.jar} in a distribution or in a built checkout
+     * @throws IllegalStateException unless the mode is {@link NodeMode#PROCESS}
+     */
+    public TestNode useLauncher(Path jar) {
+        operator.useLauncher(jar);
+        return this;
+    }
+
     /** Returns a copy of the operator's settings and other environment variables. */
     public Map<String, String> environment() {
         return Map.copyOf(environment);

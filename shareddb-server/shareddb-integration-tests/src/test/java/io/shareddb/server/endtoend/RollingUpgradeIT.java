@@ -1,0 +1,122 @@
+package io.shareddb.server.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.NodeMode;
+import io.shareddb.junit.TestCluster;
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Upgrades a cluster from a previous build to this one, one node at a time, while clients write.
+ *
+ * <p>The system property {@code shareddb.previousLauncher} names the {@code shareddb-server.jar} of the previous build.
+ * Without the property, {@code .ci/build-previous} chooses a revision and builds it.
+ */
+@Tag(Tags.COMPAT)
+class RollingUpgradeIT {
+    private static final Logger log = LoggerFactory.getLogger(RollingUpgradeIT.class);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final int ROWS_PER_STEP = 200;
+
+    private static Path previous;
+    private static Path current;
+
+    @BeforeAll
+    static void findBothBuilds() throws IOException, InterruptedException {
+        String given = System.getProperty("shareddb.previousLauncher", "");
+        previous = Path.of(given.isEmpty() ? buildPrevious() : given).toRealPath();
+        current = Path.of(System.getProperty("shareddb.launcher")).toRealPath();
+        assertThat(previous).as("the previous launcher").isNotEqualTo(current);
+    }
+
+    private static String buildPrevious() throws IOException, InterruptedException {
+        Process build = new ProcessBuilder(
+                        Launcher.REPOSITORY.resolve(".ci/build-previous").toString())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        assertThat(build.waitFor()).as(output).isZero();
+        return output.substring(output.lastIndexOf('\n') + 1);
+    }
+
+    @Test
+    void noAcknowledgedRowIsLostWhileEitherVersionLeads() throws Exception {
+        try (TestCluster cluster = TestCluster.builder().mode(NodeMode.PROCESS).build()) {
+            cluster.nodes().forEach(node -> node.useLauncher(previous));
+            cluster.startNodes();
+            cluster.awaitHealthy();
+            TestNode last = cluster.leader();
+            TestNode first = cluster.node((last.index() + 1) % 3);
+            TestNode second = cluster.node((last.index() + 2) % 3);
+
+            try (RowWriters writers = RowWriters.start(cluster, "upgrade", 6)) {
+                writeUnder(last, previous, writers, "before");
+
+                upgrade(cluster, first);
+                writeUnder(last, previous, writers, "old_leads_one_new");
+                switchOver(cluster, first);
+                writeUnder(first, current, writers, "new_leads_two_old");
+
+                upgrade(cluster, second);
+                writeUnder(first, current, writers, "new_leads_one_old");
+                switchOver(cluster, last);
+                writeUnder(last, previous, writers, "old_leads_two_new");
+
+                upgrade(cluster, last);
+                writeUnder(cluster.leader(), current, writers, "after");
+
+                writers.stopAndVerify();
+                log.info("upgraded from {}: {}", previous, writers);
+            }
+        }
+    }
+
+    private static void upgrade(TestCluster cluster, TestNode node) throws IOException {
+        assertRuns(node, previous);
+        String id = node.status().required("id").asText();
+        node.stop();
+        node.useLauncher(current).start();
+        cluster.awaitReady();
+        assertRuns(node, current);
+        assertThat(node.status().required("id").asText())
+                .as("the node keeps its identity and its Raft log")
+                .isEqualTo(id);
+    }
+
+    /** Unlike {@link TestCluster#switchover}, this method does not wait for writes to pause. */
+    private static void switchOver(TestCluster cluster, TestNode successor) {
+        Poll.until(() -> successor + " leads; " + cluster.describe(), TIMEOUT, () -> {
+            if (!successor.isLeader()) {
+                cluster.leader().send("POST", "/v1/cluster/switchover", "{\"to\":\"" + successor.name() + "\"}");
+            }
+            return successor.isLeader();
+        });
+        cluster.awaitReady();
+    }
+
+    /** Commits a schema change and rows while {@code leader} leads with the given build. */
+    private static void writeUnder(TestNode leader, Path launcher, RowWriters writers, String step)
+            throws SQLException {
+        assertRuns(leader, launcher);
+        leader.execute("CREATE TABLE load_test.step_" + step + " (id INT PRIMARY KEY)");
+        writers.awaitAcknowledged(ROWS_PER_STEP, TIMEOUT);
+        assertThat(leader.isLeader()).as("%s leads in step %s", leader, step).isTrue();
+    }
+
+    private static void assertRuns(TestNode node, Path launcher) {
+        ProcessHandle operator = ProcessHandle.of(node.operatorPid()).orElseThrow();
+        assertThat(operator.info().commandLine().orElseThrow()).contains("-jar " + launcher);
+    }
+}
