@@ -4,7 +4,6 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -12,8 +11,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.NetUtil;
 import io.shareddb.protocol.transport.EventLoops;
@@ -67,8 +66,9 @@ public final class SharedPort implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        channel.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(1));
-                        channel.pipeline().addLast(new FirstByte());
+                        ReadSize readSize = new ReadSize();
+                        channel.config().setRecvByteBufAllocator(readSize);
+                        channel.pipeline().addLast(new FirstByte(readSize));
                     }
                 })
                 .bind(bind)
@@ -143,10 +143,41 @@ public final class SharedPort implements AutoCloseable {
         group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
     }
 
+    /**
+     * Limits reads to one byte until {@link #widen} is called. A second allocator could not lift the limit, because a
+     * channel keeps the handle of the allocator with which it first read.
+     */
+    private static final class ReadSize extends DefaultMaxMessagesRecvByteBufAllocator {
+        private static final int BUFFER_BYTES = 16 << 10;
+        private static final int BUFFERS_PER_READ = 16;
+
+        private volatile int bytes = 1;
+
+        void widen() {
+            bytes = BUFFER_BYTES;
+            maxMessagesPerRead(BUFFERS_PER_READ);
+        }
+
+        @Override
+        public ExtendedHandle newHandle() {
+            return new MaxMessageHandle() {
+                @Override
+                public int guess() {
+                    return bytes;
+                }
+            };
+        }
+    }
+
     /** Reads exactly one byte, and then passes the connection on. Event loop only. */
     private final class FirstByte extends SimpleChannelInboundHandler<ByteBuf> {
+        private final ReadSize readSize;
         private @Nullable ScheduledFuture<?> timeout;
         private int first = -1;
+
+        FirstByte(ReadSize readSize) {
+            this.readSize = readSize;
+        }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
@@ -167,7 +198,7 @@ public final class SharedPort implements AutoCloseable {
             }
             Objects.requireNonNull(timeout).cancel(false);
             Channel channel = context.channel();
-            channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(16));
+            readSize.widen();
             channel.pipeline().remove(this);
             if (first == LOG_MARKER) {
                 moveToLog(channel);
