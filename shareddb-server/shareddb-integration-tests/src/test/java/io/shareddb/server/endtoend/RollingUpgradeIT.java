@@ -1,5 +1,7 @@
 package io.shareddb.server.endtoend;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.NodeMode;
@@ -28,6 +30,7 @@ import org.slf4j.LoggerFactory;
 class RollingUpgradeIT {
     private static final Logger log = LoggerFactory.getLogger(RollingUpgradeIT.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration RETRY_SWITCHOVER = Duration.ofSeconds(10); // a busy leader may refuse
     private static final int ROWS_PER_STEP = 200;
 
     private static Path previous;
@@ -97,8 +100,10 @@ class RollingUpgradeIT {
 
     /** Unlike {@link TestCluster#switchover}, this method does not wait for writes to pause. */
     private static void switchOver(TestCluster cluster, TestNode successor) {
+        AtomicLong nextRequestNanos = new AtomicLong(System.nanoTime());
         Poll.until(() -> successor + " leads; " + cluster.describe(), TIMEOUT, () -> {
-            if (!successor.isLeader()) {
+            if (!successor.isLeader() && System.nanoTime() - nextRequestNanos.get() >= 0) {
+                nextRequestNanos.set(System.nanoTime() + RETRY_SWITCHOVER.toNanos());
                 cluster.leader().send("POST", "/v1/cluster/switchover", "{\"to\":\"" + successor.name() + "\"}");
             }
             return successor.isLeader();
