@@ -108,8 +108,7 @@ record EngineFinder(String system, String architecture, boolean glibc, List<Path
         }
         lines.add("Install MariaDB 10.6 or newer, or MySQL 8.0.26 or newer:");
         lines.addAll(installCommands());
-        lines.add(
-                "If the engine is elsewhere, set ENGINE_BINARY or --engine-binary to its mariadbd or mysqld.");
+        lines.add("If the engine is elsewhere, set ENGINE_BINARY or --engine-binary to its mariadbd or mysqld.");
         throw new NoEngineException(String.join("\n", lines));
     }
 
