@@ -73,6 +73,10 @@ final class InitialData {
 
     /** Starts the work as soon as {@code member} takes writes, unless the cluster already has a history by then. */
     void watch(ClusterMember member) {
+        if (!member.beganEmpty()) { // an adopted database is already initialized
+            state.set(State.DONE);
+            return;
+        }
         member.role().addListener(view -> {
             if (view.writable() && member.archive().committed().seq() > 0) {
                 state.compareAndSet(State.WAITING, State.DONE);
