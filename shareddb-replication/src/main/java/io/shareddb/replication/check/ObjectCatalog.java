@@ -19,7 +19,7 @@ final class ObjectCatalog {
     private static final String TABLE = " WHERE table_schema=%1$s AND table_name=%2$s";
     private static final String ACCOUNTS = "SELECT 'account', '', CONCAT(user, '@', host) FROM mysql.user"
             + " WHERE host<>'' AND user NOT IN ('mariadb.sys','mysql.sys','mysql.session','mysql.infoschema','"
-            + EngineAccess.OPERATOR + "')";
+            + EngineAccess.OPERATOR + "') AND NOT " + Content.HEALTH_CHECK;
     private static final List<String> LISTS = List.of(
             "SELECT 'database', '', schema_name FROM information_schema.schemata WHERE schema_name",
             "SELECT IF(table_type='VIEW', 'view', 'table'), table_schema, table_name"

@@ -34,11 +34,11 @@ final class Catalog {
 
     private Catalog() {}
 
-    /** Which rows of a system table belong to the data: not those of the operator's account. */
+    /** Which rows of a system table belong to the data: not those of the operator and the health check. */
     static String condition(String systemTable) {
         return switch (systemTable) {
             case "global_priv", "db", "tables_priv", "columns_priv", "procs_priv", "proxies_priv", "roles_mapping" ->
-                "`User`<>'" + EngineAccess.OPERATOR + "'";
+                "`User`<>'" + EngineAccess.OPERATOR + "' AND NOT " + Content.HEALTH_CHECK;
             default -> "TRUE";
         };
     }

@@ -10,8 +10,17 @@ import org.jspecify.annotations.Nullable;
 
 /** What an engine holds besides its own. Stateless. */
 public final class Content {
-    /** Databases that every engine brings itself, for {@code IN}. */
-    public static final String SYSTEM = "('mysql','sys','information_schema','performance_schema')";
+    /**
+     * The databases that are not the cluster's data, as a list for {@code IN}. {@code flux_backlog} is the statement log
+     * of Flux Shared DB, which stays on a migrated engine until an administrator drops it.
+     */
+    public static final String SYSTEM = "('mysql','sys','information_schema','performance_schema','flux_backlog')";
+
+    /**
+     * Selects the accounts of the official MariaDB image's health check in a grant table. Each container has its own
+     * password for them, so copies and comparisons leave them out.
+     */
+    public static final String HEALTH_CHECK = "(`User`='healthcheck' AND `Host` IN ('localhost','127.0.0.1','::1'))";
 
     private Content() {}
 

@@ -27,7 +27,7 @@ public final class DigestReader {
 
     private static final String ACCOUNTS = "SELECT CONCAT(QUOTE(user), '@', QUOTE(host)) AS name FROM mysql.user"
             + " WHERE host<>'' AND user NOT IN ('mariadb.sys','mysql.sys','mysql.session','mysql.infoschema','PUBLIC','"
-            + EngineAccess.OPERATOR + "')";
+            + EngineAccess.OPERATOR + "') AND NOT " + Content.HEALTH_CHECK;
 
     /** Each gives a name and what makes up the definition. */
     private static final List<String> DEFINITIONS = List.of(

@@ -22,7 +22,7 @@ public final class Engines {
             SELECT CONCAT('`', REPLACE(table_schema, '`', '``'), '`.`', REPLACE(table_name, '`', '``'), '`')
             FROM information_schema.tables
             WHERE table_type = 'BASE TABLE'
-            AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
+            AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', 'flux_backlog')
             ORDER BY 1
             """;
     private static final String ACCOUNTS = """
@@ -51,7 +51,7 @@ public final class Engines {
 
     /** Returns the clients' accounts as {@code 'user'@'host'}. */
     public static List<String> accounts(Statement statement) throws SQLException {
-        return column(statement, ACCOUNTS);
+        return column(statement, ACCOUNTS + "AND NOT " + Content.HEALTH_CHECK);
     }
 
     /** Checksums of all tables, rights of all accounts, and definitions, each under a name that says what it is. */
