@@ -20,7 +20,7 @@ import javax.sql.DataSource;
 
 /** Small pools of Connector/J connections, with which operators administer their engines. Stateless. */
 final class AdministrationPool implements DataSourceFactory {
-    private static final int MAX_CONNECTIONS = 7; // one of them is kept to look after the account
+    private static final int MAX_CONNECTIONS = 8; // the account guard and the owner lease each keep one
     private static final Duration WAIT = Duration.ofSeconds(5);
     private static final Duration IDLE = Duration.ofSeconds(30);
 

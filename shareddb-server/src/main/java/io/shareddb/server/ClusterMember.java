@@ -1,5 +1,13 @@
 package io.shareddb.server;
 
+import io.shareddb.replication.log.LogState;
+
+import java.util.stream.Stream;
+
+import java.util.function.Predicate;
+
+import io.shareddb.cluster.member.NodeKind;
+
 import io.shareddb.api.check.CheckedEngine;
 import io.shareddb.api.check.UncheckedDefinitions;
 import io.shareddb.api.cluster.HttpPeerClient;
@@ -419,7 +427,7 @@ final class ClusterMember implements AutoCloseable {
 
     private void keepMembers() {
         try {
-            keeper.tick();
+            keeper.tick(recordVoters());
             replacement.tick();
             if (storage.yields() || (storage.wasFull() && history.engineIsStuck())) {
                 leaveLeadership();
@@ -428,6 +436,28 @@ final class ClusterMember implements AutoCloseable {
         } catch (RuntimeException | IOException e) {
             logger.warn("cannot look after the members: {}", e.toString());
         }
+    }
+
+    /**
+     * Stores the present and future voters on an external engine. Operators that lose their data directories rely on
+     * this list to rule out a cluster that runs elsewhere, so a leader promotes only the nodes that its engine lists.
+     *
+     * @return the nodes that this node may promote
+     */
+    private Predicate<NodeId> recordVoters() {
+        if (!logRuns || engine().filter(process -> !process.managed()).isEmpty()) {
+            return node -> true;
+        }
+        LogState state = log.state();
+        List<String> ids = Stream.concat(state.members().all().stream(), state.committedMembers().all().stream())
+                .filter(id -> directory.member(id).map(member -> member.kind() == NodeKind.FULL).orElse(true))
+                .map(NodeId::value)
+                .distinct()
+                .sorted()
+                .toList();
+        boolean serving = role.view().readable() && state.members().has(own); // a reseed must not be disturbed
+        boolean recorded = serving && engine().orElseThrow().recordVoters(ids);
+        return node -> recorded && state.committedMembers().has(node);
     }
 
     /** What the node had before it came back under another id is of no use once it serves again. */

@@ -1,5 +1,9 @@
 package io.shareddb.server;
 
+import io.shareddb.replication.engine.PreviousOwner;
+
+import io.shareddb.cluster.member.NodeKind;
+
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.replication.engine.Credentials;
@@ -70,15 +74,32 @@ final class EngineChoice {
             return EngineExamination.known(FoundEngine.NONE); // nobody asks any more
         }
         Optional<ExternalEngineConfig> external =
-                external(new EngineOwner("that is not formed yet", local.id().value()), ExistingData.REFUSE);
+                external(new EngineOwner("", local.id().value()), ExistingData.REFUSE, false);
         return external.isEmpty()
                 ? EngineExamination.once(
                         config.nodeName(),
                         () -> FoundEngine.empty(binaries(config.engine()).kind()))
                 : EngineExamination.of(
                         config.nodeName(),
-                        () -> ExternalEngine.examine(external.get()),
+                        () -> rememberOwner(ExternalEngine.examine(external.get()), local),
                         progress -> ExternalEngine.digest(external.get(), COMPARE, progress));
+    }
+
+    /** Stores the engine's previous owner, which this node replaces if it joins or forms a cluster with this engine. */
+    private FoundEngine rememberOwner(FoundEngine found, LocalNode local) {
+        String owner = Optional.ofNullable(found.previous()).map(PreviousOwner::node).orElse("");
+        try {
+            if (local.agreed().isEmpty() && !owner.equals(previousOwner())) {
+                DurableFiles.write(layout.engineOwner(), owner + "\n");
+            }
+            return found;
+        } catch (IOException e) {
+            throw new EngineException("cannot write " + layout.engineOwner() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private String previousOwner() throws IOException {
+        return Files.exists(layout.engineOwner()) ? Files.readString(layout.engineOwner()).strip() : "";
     }
 
     /** A data directory that was there before the node is somebody's, and would be replaced: better to refuse it. */
@@ -86,27 +107,20 @@ final class EngineChoice {
         Path data = layout.directory().resolve("data");
         if (config.engine().external().isEmpty() && Files.exists(data)) {
             throw new EngineException(
-                    data + " holds an engine's files, but this node is in no cluster yet (expected: none."
-                            + " To adopt that database, run its engine yourself and name it with ENGINE_HOST and"
-                            + " ENGINE_PORT; else move the folder away)");
+                    data + " holds an engine's files, but this node is in no cluster yet. To adopt that database, start its"
+                            + " engine yourself and set ENGINE_HOST and ENGINE_PORT. Otherwise move the directory away");
         }
     }
 
-    /** What becomes of data that the engine holds when it is taken; decided when the cluster was formed. */
+    /** Returns the treatment of the engine's existing data, which was decided when the cluster formed. */
     private ExistingData existing(Membership membership, NodeId own) {
-        NodeId adopted = membership.adopted();
-        if (own.equals(adopted)) {
+        if (own.equals(membership.adopted())) {
             return ExistingData.KEEP;
         }
-        boolean named = adopted != null
-                && membership
-                        .member(adopted)
-                        .filter(member -> member.name().equals(config.cluster().adopt()))
-                        .isPresent();
-        return named ? ExistingData.REPLACE : ExistingData.REFUSE;
+        return membership.adopts(config.cluster().adopt()) ? ExistingData.REPLACE : ExistingData.REFUSE;
     }
 
-    private Optional<ExternalEngineConfig> external(EngineOwner owner, ExistingData existing) {
+    private Optional<ExternalEngineConfig> external(EngineOwner owner, ExistingData existing, boolean adopted) {
         return config.engine()
                 .external()
                 .map(place -> new ExternalEngineConfig(
@@ -114,9 +128,7 @@ final class EngineChoice {
                         place.port(),
                         account(),
                         new OperatorFile(layout.engineAccount()),
-                        owner,
-                        existing,
-                        connections,
+                        owner, existing, adopted, connections,
                         List.of(new MariaDbExternalDialect(), new MySqlExternalDialect())));
     }
 
@@ -136,10 +148,18 @@ final class EngineChoice {
         EngineOwner owner = new EngineOwner(
                 membership.clusterId(),
                 local.id().value(),
-                local.former().map(former -> former.id().value()).orElse(""));
-        Optional<ExternalEngineConfig> external = external(owner, existing(membership, local.id()));
+                local.former().map(former -> former.id().value()).orElse(previousOwner()));
+        Optional<ExternalEngineConfig> external = external(owner, existing(membership, local.id()), membership.adopted() != null);
         if (external.isPresent()) {
-            return new ExternalEngine(external.get(), family(external.get(), waits));
+            ExternalEngine engine = new ExternalEngine(external.get(), family(external.get(), waits));
+            if (!local.logBegun() && membership.member(local.id()).isPresent()) {
+                engine.recordVoters(membership.members().stream()
+                        .filter(member -> member.kind() == NodeKind.FULL)
+                        .map(member -> member.id().value())
+                        .sorted()
+                        .toList());
+            }
+            return engine;
         }
         EngineBinaries binaries = binaries(config.engine());
         return new ManagedEngine(ManagedEngineConfig.of(
@@ -194,7 +214,7 @@ final class EngineChoice {
             return ManagedEngine.families().stream()
                     .filter(family -> family.name().equals(name))
                     .findFirst()
-                    .orElseThrow(() -> new IOException(file + " names no family of engines: " + name));
+                    .orElseThrow(() -> new IOException(file + " names an unknown engine family: " + name));
         }
         String last = "";
         while (true) {

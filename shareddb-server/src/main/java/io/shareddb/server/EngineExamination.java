@@ -1,5 +1,11 @@
 package io.shareddb.server;
 
+import java.time.Duration;
+
+import io.shareddb.replication.engine.external.EngineInUseException;
+
+import io.shareddb.cluster.role.RoleSettings;
+
 import io.shareddb.cluster.bootstrap.OwnEngine;
 import io.shareddb.replication.engine.ContentDigest;
 import io.shareddb.replication.engine.EngineException;
@@ -15,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the engine of a node that is in no cluster yet, again and again, because somebody may repair or fill it
- * meanwhile; and reads all that it holds once somebody has to know in what it differs from another. Thread-safe.
+ * Polls the engine of a node that has no cluster yet, because an administrator may repair or fill the engine meanwhile.
+ * On request, it also computes checksums for a comparison with other engines. Thread-safe.
  */
 final class EngineExamination implements OwnEngine, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EngineExamination.class);
@@ -24,6 +30,9 @@ final class EngineExamination implements OwnEngine, AutoCloseable {
 
     /** Whoever changes data so that there is no difference should be told in the end. */
     private static final long COMPARE_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    /** The longest time that a running operator needs to reconnect to its engine after a failure. */
+    private static final Duration RECONNECT = RoleSettings.defaults().maxBackOff().plusSeconds(5);
 
     /** Reads what the engine holds; hears how far it is. */
     interface Reading extends Function<Consumer<ContentDigest>, ContentDigest> {}
@@ -35,9 +44,11 @@ final class EngineExamination implements OwnEngine, AutoCloseable {
     private final Supplier<FoundEngine> examine;
     private final Optional<Reading> reading;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile Seen seen = new Seen(Optional.empty(), "it was not looked at yet");
+    private volatile Seen seen = new Seen(Optional.empty(), "the engine has not been examined yet");
     private volatile boolean compare;
     private volatile @Nullable ContentDigest digest;
+    private boolean seenInUse; // this field and the next: the examination's thread only
+    private long failedNanos;
     private volatile long digestNanos; // when it was finished
 
     private EngineExamination(String node, Supplier<FoundEngine> examine, Optional<Reading> reading) {
@@ -84,7 +95,7 @@ final class EngineExamination implements OwnEngine, AutoCloseable {
 
     @Override
     public Optional<FoundEngine> found() {
-        return seen.found().map(found -> new FoundEngine(found.kind(), found.content(), digest));
+        return seen.found().map(found -> new FoundEngine(found.kind(), found.content(), digest, found.previous()));
     }
 
     @Override
@@ -114,7 +125,15 @@ final class EngineExamination implements OwnEngine, AutoCloseable {
 
     private void look() {
         try {
-            seen = new Seen(Optional.of(examine.get()), "");
+            FoundEngine found = examine.get();
+            if (seenInUse && found.previous() != null && System.nanoTime() - failedNanos < RECONNECT.toNanos()) {
+                seen = new Seen(
+                        Optional.empty(),
+                        "the engine's owner has just disconnected; this node takes over unless the owner returns within "
+                                + RECONNECT.toSeconds() + " s");
+                return;
+            }
+            seen = new Seen(Optional.of(found), "");
             if (compare && reading.isPresent() && readingDue()) {
                 digest = reading.get().apply(progress -> {
                     ContentDigest former = digest;
@@ -126,6 +145,8 @@ final class EngineExamination implements OwnEngine, AutoCloseable {
                 compare = false; // until somebody asks again
             }
         } catch (EngineException e) {
+            seenInUse |= e instanceof EngineInUseException;
+            failedNanos = System.nanoTime();
             String why = String.valueOf(e.getMessage());
             if (!why.equals(seen.trouble())) {
                 log.warn("{} waits for its engine: {}", node, why);

@@ -1,5 +1,7 @@
 package io.shareddb.cluster.bootstrap;
 
+import io.shareddb.replication.engine.PreviousOwner;
+
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.peer.PeerReport;
@@ -25,8 +27,13 @@ import org.jspecify.annotations.Nullable;
  * @param adopted empty: the cluster begins empty
  * @param problem why it cannot be decided; empty when it can
  * @param conflict several engines hold data, and none is named: they should be compared
+ * @param replaces the ids of the clusters to which the engines belonged; see {@link Reformation}
  */
-record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict) {
+record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict, List<String> replaces) {
+    AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict) {
+        this(adopted, problem, conflict, List.of());
+    }
+
     /**
      * A node that is to be a member.
      *
@@ -35,7 +42,11 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
      */
     record Candidate(Member member, @Nullable FoundEngine engine, String adopt) {
         boolean holdsData() {
-            return engine != null && !engine.content().nothing();
+            return engine != null && (!engine.content().nothing() || engine.previous() != null);
+        }
+
+        Optional<PreviousOwner> previous() {
+            return Optional.ofNullable(engine).map(FoundEngine::previous);
         }
 
         Optional<EngineKind> kind() {
@@ -46,6 +57,9 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
          * Whether this node may agree to {@code plan}: data are given up only for those of the node that it was told.
          */
         void check(Membership plan) {
+            if (previous().filter(owner -> plan.replaces().contains(owner.cluster())).isPresent()) {
+                return; // the proposer has applied the rules of Reformation
+            }
             String adopted = Optional.ofNullable(plan.adopted())
                     .flatMap(plan::member)
                     .map(Member::name)
@@ -59,7 +73,7 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
                 problem = "the engine holds no data";
             } else if (givenUp && adopted.isEmpty()) {
                 problem = "the engine holds data (expected: none)";
-            } else if (givenUp && !adopt.equals(adopted)) {
+            } else if (givenUp && (previous().isPresent() || !plan.adopts(adopt))) {
                 problem = "the engine holds data (expected: ADOPT=" + adopted + ", to replace them)";
             } else {
                 return;
@@ -107,6 +121,9 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
         }
         List<Candidate> full = candidates.stream().filter(Candidate::holdsData).toList();
         String name = names.iterator().next();
+        if (candidates.stream().anyMatch(each -> each.previous().isPresent())) {
+            return Reformation.choose(candidates, name);
+        }
         if (!name.isEmpty()) {
             return named(name, candidates);
         }
@@ -118,7 +135,7 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
 
     private static AdoptionChoice named(String name, List<Candidate> candidates) {
         List<Candidate> found = candidates.stream()
-                .filter(each -> each.member().name().equals(name))
+                .filter(each -> each.member().isCalled(name))
                 .toList();
         if (found.size() != 1) {
             return undecided("ADOPT=" + name + " names " + found.size() + " nodes (expected: one of "
@@ -136,18 +153,21 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
         return new AdoptionChoice(Optional.of(found.get(0).member().id()), "", false);
     }
 
-    private static AdoptionChoice undecided(String problem) {
+    static AdoptionChoice undecided(String problem) {
         return new AdoptionChoice(Optional.empty(), problem, false);
     }
 
     private static String conflict(List<Candidate> full) {
         Map<String, FoundEngine> engines = new LinkedHashMap<>();
         List<String> names = new ArrayList<>();
+        // On Flux, all nodes have the same name.
+        boolean unique = full.stream().map(each -> each.member().name()).distinct().count() == full.size();
         for (Candidate each : full) {
+            String label = unique ? each.member().name() : each.member().host();
             if (each.engine() != null) {
-                engines.put(each.member().name(), each.engine());
+                engines.put(label, each.engine());
             }
-            names.add("ADOPT=" + each.member().name());
+            names.add("ADOPT=" + label);
         }
         return full.size() + " engines hold data: " + ContentComparison.describe(engines) + ". Set "
                 + String.join(" or ", names) + " on all nodes: the data of the others are then DELETED and replaced by"

@@ -1,5 +1,9 @@
 package io.shareddb.cluster.bootstrap;
 
+import io.shareddb.replication.engine.PreviousOwner;
+
+import java.util.Objects;
+
 import io.shareddb.cluster.discovery.Discovery;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
@@ -155,12 +159,12 @@ public final class Formation {
 
     /** Nothing agreed to yet: propose if it is on this node to do so. */
     private FormationStep begin(Map<NodeId, PeerReport> peers) {
-        List<Member> without = new ArrayList<>();
+        List<PeerReport> without = new ArrayList<>();
         for (PeerReport peer : peers.values()) {
             if (peer.agreed() != null
                     && peer.formed()
                     && peer.agreed().member(own.id()).isEmpty()) {
-                without.add(peer.member());
+                without.add(peer);
             }
         }
         if (!without.isEmpty()) {
@@ -219,7 +223,7 @@ public final class Formation {
                 newClusterId.get(),
                 config.clusterName(),
                 fresh,
-                choice.adopted().orElse(null)));
+                choice.adopted().orElse(null), choice.replaces()));
         log.info("{} proposes to form {}", own.id(), plan.describe());
         return complete(plan, peers);
     }
@@ -243,16 +247,36 @@ public final class Formation {
     }
 
     /** Whatever the engine holds would be replaced: so it must hold nothing. */
-    private FormationStep join(List<Member> members) {
+    private FormationStep join(List<PeerReport> peers) {
+        List<Member> members = peers.stream().map(PeerReport::member).toList();
         Optional<FoundEngine> held = engine.found();
         if (held.isEmpty()) {
             return new FormationStep.Waiting("to know what its engine holds, before it joins " + describe(members));
+        }
+        PreviousOwner previous = held.get().previous();
+        if (previous != null) {
+            return rejoin(previous, peers);
         }
         return held.get().content().nothing()
                 ? joining.join(members, true)
                 : new FormationStep.Refused("the cluster of " + describe(members) + " formed without this node, "
                         + own.describe() + ", whose engine holds data that would be lost if it joined"
                         + " (start it with an empty engine)");
+    }
+
+    /** Joins in place of the engine's previous owner, through the peers whose cluster may have the engine. */
+    private FormationStep rejoin(PreviousOwner previous, List<PeerReport> peers) {
+        List<Member> members = new ArrayList<>();
+        String problem = "";
+        for (PeerReport peer : peers) {
+            Optional<String> refusal =
+                    Reformation.joinProblem(own, previous, Objects.requireNonNull(peer.agreed()), config.adopt());
+            if (refusal.isEmpty()) {
+                members.add(peer.member());
+            }
+            problem = refusal.orElse(problem);
+        }
+        return members.isEmpty() ? new FormationStep.Waiting(problem) : joining.join(members, false);
     }
 
     private static boolean votes(PeerReport peer) {

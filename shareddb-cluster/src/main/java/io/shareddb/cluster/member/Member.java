@@ -36,6 +36,11 @@ public record Member(NodeId id, String name, String host, int mysqlPort, int api
         }
     }
 
+    /** Tells whether {@code label} is this node's name or its advertised host. */
+    public boolean isCalled(String label) {
+        return name.equals(label) || host.equals(label);
+    }
+
     /** Where its cluster API is. */
     public PeerAddress api() {
         return new PeerAddress(host, apiPort);

@@ -65,6 +65,11 @@ public record Membership(
         return clusterId.equals(cluster) || replaces.contains(cluster);
     }
 
+    /** Tells whether the history starts with the database of the member with this name or host. */
+    public boolean adopts(String label) {
+        return members.stream().anyMatch(member -> member.id().equals(adopted) && member.isCalled(label));
+    }
+
     public Optional<Member> member(NodeId id) {
         return members.stream().filter(member -> member.id().equals(id)).findFirst();
     }

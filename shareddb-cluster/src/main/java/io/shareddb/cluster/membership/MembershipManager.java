@@ -1,5 +1,9 @@
 package io.shareddb.cluster.membership;
 
+import java.util.function.Predicate;
+
+import io.shareddb.replication.engine.PreviousOwner;
+
 import io.shareddb.cluster.bootstrap.EngineSeries;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
@@ -155,7 +159,7 @@ public final class MembershipManager {
                     checkEngine(report.found());
                     return report;
                 })
-                .thenCompose(report -> removePredecessor(joining))
+                .thenCompose(report -> removePredecessor(joining, report.found()))
                 .thenCompose(done -> {
                     directory.expect(joining);
                     log.info("{} joins as {}", joining.describe(), joining.kind());
@@ -206,12 +210,17 @@ public final class MembershipManager {
                 .sum();
     }
 
-    /** Whoever had the same address and does not answer there any more: a disk that was lost took that id with it. */
-    private CompletionStage<Void> removePredecessor(Member joining) {
+    /** Removes the member that lost its data directory: the previous owner of the engine, or else of the address. */
+    private CompletionStage<Void> removePredecessor(Member joining, @Nullable FoundEngine found) {
         Members members = leading().map(LogState::committedMembers).orElseThrow(() -> refused("leadership was lost"));
+        Optional<String> owner = Optional.ofNullable(found).map(FoundEngine::previous).map(PreviousOwner::node);
+        if (owner.equals(Optional.of(own.id().value()))) {
+            return CompletableFuture.failedFuture(refused("its engine belongs to the leader (check ENGINE_HOST)"));
+        }
         for (PeerStatus peer : peers.get()) {
             Member former = peer.member();
-            if (former.api().equals(joining.api()) && !former.id().equals(joining.id()) && members.has(former.id())) {
+            boolean replaced = owner.map(former.id().value()::equals).orElse(former.api().equals(joining.api()));
+            if (replaced && !former.id().equals(joining.id()) && members.has(former.id())) {
                 if (peer.reachable()) {
                     return CompletableFuture.failedFuture(
                             refused(former.describe() + " was there a moment ago; it is asked again"));
@@ -363,13 +372,18 @@ public final class MembershipManager {
 
     /** Does what is due; now and then, on one thread. */
     public void tick() {
+        tick(node -> true);
+    }
+
+    /** Works like {@link #tick()}, but promotes only the learners that {@code promotable} accepts. */
+    public void tick(Predicate<NodeId> promotable) {
         Optional<LogState> now = state.get();
         now.map(LogState::members).map(this::newest).ifPresent(directory::follow);
         Optional<LogState> leading = leading();
         if (leading.isEmpty() || !leading.get().settled() || !changing.compareAndSet(false, true)) {
             return;
         }
-        MemberChange due = due(leading.get());
+        MemberChange due = due(leading.get(), promotable);
         if (due == null) {
             changing.set(false);
             return;
@@ -394,11 +408,11 @@ public final class MembershipManager {
         return theirs != null && theirs.index() > mine.index() && theirs.has(own.id()) ? theirs : mine;
     }
 
-    private @Nullable MemberChange due(LogState now) {
+    private @Nullable MemberChange due(LogState now, Predicate<NodeId> promotable) {
         Members members = now.committedMembers();
         for (PeerStatus peer : peers.get()) {
             NodeId id = peer.member().id();
-            if (members.has(id) && !members.votes(id) && hasCaughtUp(peer, now)) {
+            if (members.has(id) && !members.votes(id) && hasCaughtUp(peer, now) && promotable.test(id)) {
                 return new MemberChange(Kind.PROMOTE, id, members.index());
             }
             if (members.votes(id) && isLost(peer, now)) {

@@ -1,5 +1,7 @@
 package io.shareddb.replication.engine;
 
+import java.util.List;
+
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.FileCopies;
 import java.time.Duration;
@@ -89,6 +91,17 @@ public interface EngineProcess extends AutoCloseable {
 
     /** Kills a managed engine whose data directory was deleted under it. Blocks for as long as the disk takes. */
     default void killIfDataIsDeleted() {}
+
+    /**
+     * Asks an external engine to store the cluster's voters, so that the list survives the loss of the node's data
+     * directory. Does not block.
+     *
+     * @param ids the sorted ids of the voters with an engine, including future voters
+     * @return whether the list is stored, or need not be
+     */
+    default boolean recordVoters(List<String> ids) {
+        return true;
+    }
 
     /** Whether its files may grow: without room an engine fails on the best data. Cheap. */
     default boolean hasRoom() {

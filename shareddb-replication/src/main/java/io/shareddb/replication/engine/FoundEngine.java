@@ -3,20 +3,27 @@ package io.shareddb.replication.engine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node finds when it looks at its engine, before it is in a cluster. Immutable.
+ * The result of examining a node's engine before the node belongs to a cluster.
  *
- * @param kind which engine it is; null: the node has none
- * @param content what it holds
- * @param digest of what it holds; null: it was not read
+ * @param kind the product and version; null if the node has no engine
+ * @param content the engine's databases; not read if the engine has a previous owner
+ * @param digest the checksums of the content; null unless a comparison was requested
+ * @param previous the node that owned the engine before; null if the engine never belonged to a cluster
  */
 public record FoundEngine(
         @Nullable EngineKind kind,
         EngineContent content,
-        @Nullable ContentDigest digest) {
-    /** Of a node without an engine. */
+        @Nullable ContentDigest digest,
+        @Nullable PreviousOwner previous) {
+    /** The result for a node without an engine. */
     public static final FoundEngine NONE = new FoundEngine(null, EngineContent.NOTHING, null);
 
-    /** Of an engine that holds nothing. */
+    /** Describes an engine that never belonged to a cluster. */
+    public FoundEngine(@Nullable EngineKind kind, EngineContent content, @Nullable ContentDigest digest) {
+        this(kind, content, digest, null);
+    }
+
+    /** Describes an empty engine. */
     public static FoundEngine empty(EngineKind kind) {
         return new FoundEngine(kind, EngineContent.NOTHING, null);
     }

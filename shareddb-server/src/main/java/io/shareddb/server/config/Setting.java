@@ -91,8 +91,8 @@ public enum Setting {
     ADOPT(
             Group.CLUSTER,
             "",
-            "The name of the node whose existing data a new cluster starts with. The cluster deletes the"
-                    + " data of the other engines. The setting is needed only if several engines hold data."),
+            "The name or host of the node whose existing data a new cluster starts with. The cluster deletes the"
+                    + " data of the other engines. Set it only when a node asks for it; the message gives the value."),
     LEADER_TIMEOUT(
             Group.CLUSTER,
             "1s",

@@ -20,6 +20,7 @@ import java.nio.file.Path;
  * engine.port    the engine's port, when nobody configured one
  * engine.family  which kind an engine is that somebody else runs
  * engine.account the password of the operator's account on such an engine, for the operator's user alone
+ * engine.owner   the id of the node from which this node inherited such an engine
  * password.request, password.answer  see {@link PasswordInbox}
  * disk.probe     a line that is written once a second, to see whether that can be done
  * settings.json  settings that were changed while nodes ran
@@ -87,6 +88,10 @@ public record NodeLayout(Path directory) {
 
     public Path engineAccount() {
         return directory.resolve("engine.account");
+    }
+
+    public Path engineOwner() {
+        return directory.resolve("engine.owner");
     }
 
     public Path passwordRequest() {

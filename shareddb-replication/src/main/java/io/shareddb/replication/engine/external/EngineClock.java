@@ -28,6 +28,6 @@ final class EngineClock {
             return Optional.empty();
         }
         return Optional.of("its clock is " + Math.max(behind, ahead) + " s " + (behind > ahead ? "behind" : "ahead of")
-                + " this node's (expected: at most " + MAX_SECONDS + " s; keep both right with NTP)");
+                + " this node's clock (expected: at most " + MAX_SECONDS + " s; synchronize both with NTP)");
     }
 }

@@ -1,25 +1,15 @@
 package io.shareddb.replication.engine.external;
 
 /**
- * Whose an engine is.
+ * The node for which an operator takes an engine.
  *
- * @param cluster the cluster's id
- * @param node the node's id
- * @param formerNode the id that the node had before; empty: none
+ * @param cluster the id of the node's cluster
+ * @param node the id of the node
+ * @param formerNode the id that the node had before it lost its Raft log or its data directory; empty if none
  */
 public record EngineOwner(String cluster, String node, String formerNode) {
-    /** A node that never had another id. */
+    /** Describes a node that never had another id. */
     public EngineOwner(String cluster, String node) {
         this(cluster, node, "");
-    }
-
-    /** Whether an engine of {@code found} is this one's. */
-    boolean owns(EngineOwner found) {
-        return found.cluster.equals(cluster) && (found.node.equals(node) || found.node.equals(formerNode));
-    }
-
-    @Override
-    public String toString() {
-        return "node " + node + " of cluster " + cluster;
     }
 }

@@ -5,71 +5,64 @@ import io.shareddb.replication.engine.EngineContent;
 import io.shareddb.replication.engine.sql.AdminSession;
 import io.shareddb.replication.engine.sql.Content;
 import io.shareddb.replication.engine.sql.Quoting;
-import io.shareddb.replication.gtid.EnginePosition;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * What an engine held when a node took it, and what becomes of it.
- *
- * @param kept it stays
- * @param empty databases without anything in them, such as container images make, to be dropped
- */
-record ExistingContent(boolean kept, List<String> empty) {
-    /** Of an engine that was taken before. */
-    static ExistingContent untouched() {
-        return new ExistingContent(false, List.of());
-    }
+/** Checks the data of an engine that never belonged to a cluster. Stateless. */
+final class ExistingContent {
+    private ExistingContent() {}
 
     /**
-     * Looks; changes nothing.
+     * Checks whether a node may take the engine, and changes nothing.
      *
-     * @param committed the cluster's history; data can be kept only where there is none
-     * @param problems gets why the engine cannot be taken
+     * @param problems receives the reasons against it
+     * @return the empty databases to drop, such as container images create
      */
-    static ExistingContent of(
-            AdminSession session, ExistingData existing, EnginePosition committed, List<String> problems) {
-        EngineContent content = Content.summary(session);
-        List<String> full =
-                content.databases().stream().map(EngineContent.Database::name).toList();
-        if (existing == ExistingData.KEEP && committed.text().isEmpty()) {
+    static List<String> check(AdminSession session, ExistingData existing, List<EngineProblem> problems) {
+        List<String> full = Content.summary(session).databases().stream()
+                .map(EngineContent.Database::name)
+                .toList();
+        if (existing == ExistingData.KEEP) {
             if (full.isEmpty()) {
-                problems.add("its databases were to be adopted, and there are none any more");
+                problems.add(new EngineProblem("the cluster was formed to adopt its databases, but they are gone"));
             }
-            problems(session, problems);
-            return new ExistingContent(true, List.of());
+            problems.addAll(adoptionProblems(session));
+            return List.of();
         }
-        if (!full.isEmpty() && existing != ExistingData.REPLACE) {
-            problems.add("it holds data: " + String.join(", ", full)
-                    + " (expected: an engine without databases, because the cluster was formed without them; save them"
-                    + " with a dump, drop them, and load the dump through the cluster)");
+        if (!full.isEmpty() && existing == ExistingData.REFUSE) {
+            problems.add(new EngineProblem("it holds databases that do not come from this cluster: "
+                    + String.join(", ", full) + " (give this node an empty engine; to import the databases, dump"
+                    + " them and load the dump through the cluster)"));
         }
         List<String> empty = new ArrayList<>(Content.databases(session));
         empty.removeAll(full);
-        return new ExistingContent(false, empty);
+        return empty;
     }
 
-    /** Why data cannot be kept although the engine can be used. */
-    static void problems(AdminSession session, List<String> problems) {
+    /** Returns the reasons why a cluster cannot adopt the data of an otherwise usable engine. */
+    static List<EngineProblem> adoptionProblems(AdminSession session) {
+        List<EngineProblem> problems = new ArrayList<>();
         if (session.row("SELECT 1 FROM mysql.user WHERE user='" + EngineAccess.OPERATOR + "' LIMIT 1")
                 .isPresent()) {
-            problems.add("it has an account " + EngineAccess.OPERATOR
-                    + ", the name of the node's own (execute: SET sql_log_bin=0; DROP USER for each of its hosts)");
+            problems.add(new EngineProblem("the account name " + EngineAccess.OPERATOR
+                    + " is reserved (run SET sql_log_bin=0, then DROP USER for each of its hosts)"));
         }
         int replicas = session.rows("SELECT id FROM information_schema.processlist WHERE command LIKE 'Binlog Dump%'")
                 .size();
         if (replicas > 0) {
-            problems.add(replicas + " replicas read its binlog, which will be reset (stop them)");
+            problems.add(new EngineProblem(
+                    replicas + " replication clients read its binlog, which adoption resets (stop them)"));
         }
         int prepared = session.rows("XA RECOVER").size();
         if (prepared > 0) {
-            problems.add("it has " + prepared
-                    + " prepared XA transactions (execute: XA RECOVER, then XA COMMIT or XA ROLLBACK for each)");
+            problems.add(new EngineProblem("it has " + prepared
+                    + " prepared XA transactions (run XA RECOVER, then XA COMMIT or XA ROLLBACK for each)"));
         }
+        return problems;
     }
 
-    void dropEmpty(AdminSession session) {
-        for (String database : empty) {
+    static void drop(AdminSession session, List<String> databases) {
+        for (String database : databases) {
             session.execute("DROP DATABASE " + Quoting.name(database));
         }
     }

@@ -1,28 +1,27 @@
 package io.shareddb.replication.engine.external;
 
+import io.shareddb.replication.engine.EngineProgress;
+
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.EngineFamily;
 import io.shareddb.replication.engine.sql.AdminSession;
 import java.util.List;
 
-/**
- * What differs between kinds of engines that others run. Stateless; all in one session whose binlog is off where it
- * writes.
- */
+/** The product-specific steps of taking an external engine. Implementations are stateless. */
 public interface ExternalDialect {
     /** Whether {@code version}, as {@code SELECT VERSION()} gives it, is of this kind. */
     boolean speaks(String version);
 
     EngineFamily family();
 
-    /** Section and lines of a configuration file that every engine of this kind should have. */
-    String configuration();
+    /** Returns the engine's position in the history of its cluster. */
+    EngineProgress progress(AdminSession session);
 
-    /**
-     * What keeps the engine from being used and cannot be set while it runs: each with what to write or do. Changes
-     * nothing.
-     */
-    List<String> problems(AdminSession session);
+    /** Runs {@code write} in any role, also on a read-only follower. The session must not write to the binlog. */
+    void writeLocally(AdminSession session, Runnable write);
+
+    /** Returns the problems that the operator cannot solve while the engine runs. Changes nothing. */
+    List<EngineProblem> problems(AdminSession session);
 
     /**
      * Ends clients' sessions and those of operators, lets commits go that wait for an acknowledgement, and makes the

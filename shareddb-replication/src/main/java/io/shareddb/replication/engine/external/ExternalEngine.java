@@ -1,5 +1,11 @@
 package io.shareddb.replication.engine.external;
 
+import io.shareddb.replication.engine.PreviousOwner;
+
+import io.shareddb.replication.engine.sql.LoadMarker;
+
+import io.shareddb.replication.engine.sql.Sessions;
+
 import io.shareddb.replication.engine.ContentDigest;
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.DataSourceFactory;
@@ -32,13 +38,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An engine that somebody else runs. It belongs to one node once that took it ({@link OwnerMarker}); an engine of
- * another node is never changed. Thread-safe: starting and stopping exclude each other; each has limits.
+ * An engine that runs outside the operator's control. One node owns it, as the {@link OwnerMarker} records. A node with
+ * a new id may inherit the engine once the {@link OwnerLease} of its predecessor has expired. Thread-safe.
  *
- * <p>{@link #start} tries once; whoever calls it tries again for as long as the engine is away. What it did not start,
- * it cannot end: {@link #kill} ends all sessions and lets go the commits that wait for an acknowledgement. They may be
- * in the engine without being in the history; the comparison with the history finds that, and a copy replaces the
- * engine's content.
+ * <p>{@link #start} tries once, and the caller retries. The operator cannot end the process, so {@link #kill} ends all
+ * sessions and releases the commits that wait for an acknowledgement. If such a commit is not in the history, the
+ * position check finds it and the node is reseeded.
  */
 public final class ExternalEngine implements EngineProcess {
     private static final Logger log = LoggerFactory.getLogger(ExternalEngine.class);
@@ -57,6 +62,8 @@ public final class ExternalEngine implements EngineProcess {
     private DataSourceFactory.@Nullable Connections connections; // guarded by this
     private @Nullable RestartWatch watch; // guarded by this
     private @Nullable OperatorGuard guard; // guarded by this
+    private volatile @Nullable OwnerLease lease;
+    private volatile List<String> voters = List.of(); // empty while unknown
     private List<String> hosts = List.of(); // guarded by this: where the engine sees the operator
 
     /** @param family which kind it is; {@link #familyOf} finds it out */
@@ -85,32 +92,45 @@ public final class ExternalEngine implements EngineProcess {
                 .map(ExternalDialect::family)
                 .findFirst()
                 .orElseThrow(() -> new EngineException(
-                        "the engine at " + config.place() + " is '" + version + "', which is not known"));
+                        "the engine at " + config.place() + " is '" + version + "' (expected: MariaDB or MySQL)"));
     }
 
     /**
-     * Looks at an engine that nobody has taken yet; changes nothing, blocks some seconds.
+     * Examines the engine of a node that has no cluster yet. Changes nothing, and may block for some seconds.
      *
-     * @return what it is and holds; it can be kept
-     * @throws EngineException if it does not answer, is somebody else's, or cannot be used as it is
+     * @throws EngineInUseException if the operator of another node uses the engine
+     * @throws EngineException if the engine does not answer or lacks a requirement
      */
     public static FoundEngine examine(ExternalEngineConfig config) {
         try (DataSourceFactory.Connections entry = open(config);
                 AdminSession session = enter(config, entry)) {
-            if (!OwnerMarker.missing(session)) {
-                OwnerMarker.check(session, config.place(), config.owner());
-            }
             EngineFamily family = familyOf(config, session);
             ExternalDialect dialect = dialect(config, family);
-            EngineContent content = Content.summary(session);
-            List<String> problems = new ArrayList<>(dialect.problems(session));
-            EngineClock.problem(session, System::currentTimeMillis).ifPresent(problems::add);
-            if (!content.nothing() && problems.isEmpty()) {
-                ExistingContent.problems(session, problems);
+            EngineKind kind = EngineKind.of(family.product(), session.value("SELECT VERSION()"));
+            Optional<OwnerMarker> marker = OwnerMarker.read(session);
+            marker.ifPresent(found -> found.requireAbandoned(session, config.place()));
+            List<EngineProblem> problems = new ArrayList<>(dialect.problems(session));
+            EngineClock.problem(session, System::currentTimeMillis).map(EngineProblem::new).ifPresent(problems::add);
+            check(config, problems);
+            if (marker.isPresent()) { // DDL that waits for the lost operator could block a listing of the tables
+                return new FoundEngine(kind, EngineContent.NOTHING, null, previous(session, dialect, marker.get()));
             }
-            check(config, dialect, problems);
-            return new FoundEngine(EngineKind.of(family.product(), session.value("SELECT VERSION()")), content, null);
+            EngineContent content = Content.summary(session);
+            if (!content.nothing()) {
+                check(config, ExistingContent.adoptionProblems(session));
+            }
+            return new FoundEngine(kind, content, null);
         }
+    }
+
+    private static PreviousOwner previous(AdminSession session, ExternalDialect dialect, OwnerMarker marker) {
+        return new PreviousOwner(
+                marker.cluster(),
+                marker.node(),
+                marker.voters(),
+                dialect.progress(session),
+                !LoadMarker.exists(session),
+                !Variables.of(session).text("read_only").matches("ON|NO_LOCK.*"));
     }
 
     /**
@@ -126,7 +146,7 @@ public final class ExternalEngine implements EngineProcess {
             session.connection().setNetworkTimeout(Runnable::run, (int) limit.toMillis() + ANSWER_MILLIS);
             return DigestReader.read(session, limit, progress);
         } catch (SQLException e) {
-            throw new EngineException("the engine at " + config.place() + " went away: " + e.getMessage(), e);
+            throw new EngineException("the engine at " + config.place() + " closed the connection: " + e.getMessage(), e);
         }
     }
 
@@ -137,10 +157,10 @@ public final class ExternalEngine implements EngineProcess {
                 .orElseThrow();
     }
 
-    private static void check(ExternalEngineConfig config, ExternalDialect dialect, List<String> problems) {
+    private static void check(ExternalEngineConfig config, List<EngineProblem> problems) {
         if (!problems.isEmpty()) {
-            throw new EngineException("the engine at " + config.place() + " cannot be used: "
-                    + String.join("; ", problems) + ". Its configuration file needs: " + dialect.configuration());
+            throw new EngineException(
+                    "the engine at " + config.place() + " cannot be used: " + EngineProblem.describe(problems));
         }
     }
 
@@ -154,7 +174,7 @@ public final class ExternalEngine implements EngineProcess {
                 return own;
             } catch (SQLException e) {
                 own.close();
-                log.debug("the engine at {} does not know the operator's account: {}", config.place(), e.toString());
+                log.debug("the engine at {} rejected the operator's account: {}", config.place(), e.toString());
             }
         }
         return config.connections().open(config.host(), config.port(), config.entry());
@@ -168,8 +188,9 @@ public final class ExternalEngine implements EngineProcess {
             return session;
         } catch (EngineException | SQLException e) {
             throw new EngineException(
-                    "the engine at " + config.place() + " does not let "
-                            + config.entry().user() + " in: " + RestartWatch.rootMessage(e),
+                    "cannot log in to the engine at " + config.place() + " as " + config.entry().user() + ": "
+                            + RestartWatch.rootMessage(e)
+                            + " (check ENGINE_HOST and ENGINE_PORT, and that DB_INIT_PASS is the current password)",
                     e);
         }
     }
@@ -209,9 +230,11 @@ public final class ExternalEngine implements EngineProcess {
         } catch (EngineException e) {
             leave();
             throw new EngineException(
-                    "the engine at " + config.place() + " does not let its operator in: " + RestartWatch.rootMessage(e),
+                    "cannot log in to the engine at " + config.place() + " as " + operator.user() + ": "
+                            + RestartWatch.rootMessage(e),
                     e);
         }
+        lease = new OwnerLease(config.place(), opened.dataSource(), dialect, config.owner().node());
         List<String> from = hosts;
         guard = new OperatorGuard(
                 config.place(),
@@ -225,7 +248,7 @@ public final class ExternalEngine implements EngineProcess {
         if (kills.get() != killsBefore) {
             alive = false;
             leave();
-            throw new EngineException("the engine at " + config.place() + " was given up while it was taken");
+            throw new EngineException("the engine at " + config.place() + " was fenced during its setup");
         }
         log.info(
                 "external engine is ready: family={} at={} empty={}",
@@ -240,55 +263,93 @@ public final class ExternalEngine implements EngineProcess {
         try {
             return InetAddress.getByName(config.host()).getHostAddress();
         } catch (UnknownHostException e) {
-            throw new EngineException("the engine's host is not known: " + config.host(), e);
+            throw new EngineException("ENGINE_HOST: cannot resolve " + config.host(), e);
         }
     }
 
     /**
-     * Two operators that were given the same engine exclude each other here. @return whether it is empty and was taken
-     * anew
+     * Takes the engine for this node. A named lock excludes other operators meanwhile.
+     *
+     * @return whether the engine starts without any data of this cluster
      */
     private boolean take(AdminSession session) {
         if (!session.value("SELECT GET_LOCK('shareddb_node', " + LOCK_SECONDS + ")")
                 .equals("1")) {
-            throw new EngineException("another operator examines the engine at " + config.place());
+            throw new EngineException("another operator is taking the engine at " + config.place());
         }
         EngineFamily found = familyOf(config, session);
         if (!found.name().equals(dialect.family().name())) {
-            throw new EngineException("the engine at " + config.place() + " is of the family " + found.name()
-                    + " (expected: " + dialect.family().name() + ", as before)");
+            throw new EngineException("the engine at " + config.place() + " is " + found.product()
+                    + " (expected: " + dialect.family().product() + ", as at the last start)");
         }
-        boolean first = OwnerMarker.missing(session);
-        if (!first) {
-            OwnerMarker.check(session, config.place(), config.owner());
-        }
-        List<String> problems = new ArrayList<>(dialect.problems(session));
-        ExistingContent content = first
-                ? ExistingContent.of(session, config.existing(), committed.get(), problems)
-                : ExistingContent.untouched();
-        check(config, dialect, problems);
+        EngineOwner owner = config.owner();
+        Optional<OwnerMarker> marker = OwnerMarker.read(session);
+        marker.ifPresent(it -> it.requireOwner(session, config.place(), owner));
+        Optional<OwnerMarker> inherited = marker.filter(it -> !it.node().equals(owner.node()));
+        boolean newHistory = marker.isEmpty()
+                || inherited.filter(it -> !it.cluster().equals(owner.cluster())).isPresent();
+        ExistingData existing = existing();
+        List<EngineProblem> problems = new ArrayList<>(dialect.problems(session));
+        List<String> empty = marker.isEmpty() ? ExistingContent.check(session, existing, problems) : List.of();
+        check(config, problems);
+
         owned = true;
         dialect.release(session);
         dialect.beginSetup(session);
-        content.dropEmpty(session);
+        ExistingContent.drop(session, empty);
         dialect.set(session);
-        if (first) {
-            dialect.forgetHistory(session);
-            if (content.kept()) {
-                dialect.beginHistory(session, config.owner().cluster());
-            }
+        if (newHistory) {
+            resetHistory(session, inherited, existing == ExistingData.KEEP);
         }
-        if (first || !config.owner().formerNode().isEmpty()) {
-            OwnerMarker.make(session, config.owner());
+        List<String> known = voters;
+        if (known.isEmpty() && inherited.isEmpty()) {
+            known = marker.map(OwnerMarker::voters).orElse(known);
         }
+        OwnerMarker current = new OwnerMarker(owner.cluster(), owner.node(), known);
+        if (!marker.equals(Optional.of(current))) {
+            current.write(session);
+            session.execute("FLUSH NO_WRITE_TO_BINLOG ENGINE LOGS");
+        }
+        createAccount(session);
+        inherited.ifPresent(it -> log.info("took over the engine at {} from node {}", config.place(), it.node()));
+        dialect.endSetup(session);
+        return newHistory && existing != ExistingData.KEEP;
+    }
+
+    /** Existing data can only be kept as the start of a history that is still empty. */
+    private ExistingData existing() {
+        boolean tooLate = config.existing() == ExistingData.KEEP && !committed.get().text().isEmpty();
+        return tooLate ? ExistingData.REFUSE : config.existing();
+    }
+
+    /** Erases the engine's GTIDs, because the same GTID can name different transactions in two clusters. */
+    private void resetHistory(AdminSession session, Optional<OwnerMarker> inherited, boolean keepData) {
+        // After a crash in the following steps, the position must not decide which engine is the most advanced.
+        inherited.ifPresent(it -> OwnerMarker.writeVoters(session, it.node(), List.of()));
+        if (inherited.isPresent() && !config.adoptedCluster()) {
+            LoadMarker.set(session); // otherwise the node would replay the history on top of the old data
+        }
+        dialect.forgetHistory(session);
+        if (keepData) {
+            dialect.beginHistory(session, config.owner().cluster());
+        }
+    }
+
+    private void createAccount(AdminSession session) {
         Credentials operator = config.operator().read().orElseGet(OperatorAccount::random);
         config.operator().write(operator);
         String seen = session.value("SELECT USER()");
         hosts = List.of(seen.substring(seen.lastIndexOf('@') + 1));
         dialect.makeOperator(session, operator, hosts);
-        dialect.endSetup(session);
+        Sessions.end(session, Sessions.OPERATORS); // a predecessor may have reconnected with its old password
         account = operator;
-        return first && !content.kept();
+    }
+
+    @Override
+    public boolean recordVoters(List<String> ids) {
+        voters = ids;
+        OwnerLease held = lease;
+        return held != null && held.record(ids);
     }
 
     private void ended(CompletableFuture<Integer> ending, String why) {
@@ -332,10 +393,10 @@ public final class ExternalEngine implements EngineProcess {
         if (owned) {
             try (DataSourceFactory.Connections entry = open(config);
                     AdminSession session = enter(config, entry)) {
-                OwnerMarker.check(session, config.place(), config.owner());
+                OwnerMarker.read(session).ifPresent(it -> it.requireOwner(session, config.place(), config.owner()));
                 dialect.release(session);
             } catch (EngineException e) { // its next start does it before anything else
-                log.warn("external engine at {} was not fenced: {}", config.place(), e.getMessage());
+                log.warn("cannot fence the engine at {}: {}", config.place(), e.getMessage());
             }
         }
     }
@@ -347,7 +408,7 @@ public final class ExternalEngine implements EngineProcess {
             try {
                 dialect.family().administer(access()).stopFollowing();
             } catch (EngineException e) {
-                log.warn("external engine at {} goes on asking for its operator: {}", config.place(), e.getMessage());
+                log.warn("cannot stop replication on the engine at {}: {}", config.place(), e.getMessage());
             }
         }
         alive = false;
@@ -357,6 +418,11 @@ public final class ExternalEngine implements EngineProcess {
 
     private synchronized void leave() {
         access = null;
+        OwnerLease held = lease;
+        if (held != null) {
+            held.close();
+            lease = null;
+        }
         if (guard != null) {
             guard.close();
             guard = null;
@@ -390,7 +456,7 @@ public final class ExternalEngine implements EngineProcess {
     public EngineAccess access() {
         EngineAccess now = access;
         if (now == null) {
-            throw new EngineException("the engine at " + config.place() + " is not there");
+            throw new EngineException("the engine at " + config.place() + " is not connected");
         }
         return now;
     }
@@ -402,12 +468,12 @@ public final class ExternalEngine implements EngineProcess {
 
     @Override
     public void wipe() {
-        throw new EngineException("the engine at " + config.place() + " is not ours to wipe");
+        throw new EngineException("cannot delete the files of the external engine at " + config.place());
     }
 
     @Override
     public void sync() {
-        throw new EngineException("the files of the engine at " + config.place() + " are out of reach");
+        throw new EngineException("cannot sync the files of the external engine at " + config.place());
     }
 
     /** Leaves the engine as it is; {@link #stop} it first. */

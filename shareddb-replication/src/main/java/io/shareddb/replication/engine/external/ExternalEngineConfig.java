@@ -5,17 +5,17 @@ import io.shareddb.replication.engine.DataSourceFactory;
 import java.util.List;
 
 /**
- * Where an engine is that somebody else runs, and for whom it is taken.
+ * The address of an external engine, and the node that takes it.
  *
- * @param host address or name
- * @param port TCP port
- * @param entry an account with all privileges; used to make the operator's own at the first start, and where that was
- *     lost
- * @param operator remembers the operator's own account
- * @param owner which node the engine belongs to once it was taken
- * @param existing what becomes of data that the engine holds when it is taken
- * @param connections makes connections to it
- * @param dialects of all kinds of engines that it may be
+ * @param host an address or a name
+ * @param port the TCP port
+ * @param entry an account with all privileges, which creates the operator's own account
+ * @param operator stores the password of the operator's own account
+ * @param owner the node that takes the engine
+ * @param existing the treatment of data that the engine already holds
+ * @param adoptedCluster whether the cluster's history starts with an adopted database
+ * @param connections opens connections to the engine
+ * @param dialects one dialect for each supported product
  */
 public record ExternalEngineConfig(
         String host,
@@ -24,9 +24,10 @@ public record ExternalEngineConfig(
         OperatorFile operator,
         EngineOwner owner,
         ExistingData existing,
+        boolean adoptedCluster,
         DataSourceFactory connections,
         List<ExternalDialect> dialects) {
-    /** For people. */
+    /** Returns the address for messages. */
     String place() {
         return host + ":" + port;
     }

@@ -87,14 +87,14 @@ final class RestartWatch implements AutoCloseable {
                 if (errorCode(e) == ERROR_TOO_MANY_CONNECTIONS) {
                     lastAnswer = System.nanoTime(); // it is busy, and so it is there
                 } else if (System.nanoTime() - lastAnswer > GONE_NANOS) {
-                    why = "it does not answer: " + rootMessage(e);
+                    why = "the engine does not answer: " + rootMessage(e);
                 }
                 pause();
             } catch (NullPointerException e) {
                 if (closed.getCount() > 0) {
                     throw e;
                 }
-                log.debug("watch ends while its connection goes back to a pool that is closed"); // HikariCP 7
+                log.debug("the connection pool was closed during a restart check"); // HikariCP 7
             }
         }
         if (why != null && closed.getCount() > 0) {
@@ -105,7 +105,7 @@ final class RestartWatch implements AutoCloseable {
     private @Nullable String restarted(Answer answer) {
         long upSinceStart = startUptime + (System.nanoTime() - startNanos) / 1_000_000_000L;
         boolean sameProcess = answer.uptime() + SLACK_SECONDS >= upSinceStart && answer.session() >= lastSession;
-        return sameProcess ? null : "it was restarted";
+        return sameProcess ? null : "the engine was restarted";
     }
 
     private static void limit(Connection connection) throws SQLException {
@@ -147,7 +147,7 @@ final class RestartWatch implements AutoCloseable {
     @Override
     public void close() {
         if (closed.getCount() > 0) {
-            log.debug("watch ends");
+            log.debug("stopped checking for restarts");
         }
         closed.countDown();
     }

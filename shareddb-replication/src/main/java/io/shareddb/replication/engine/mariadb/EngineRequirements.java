@@ -30,7 +30,7 @@ final class EngineRequirements {
             throw new EngineException("the engine is '" + version + "' (expected: MariaDB)");
         }
         if (!session.value("SELECT @@GLOBAL.log_bin").equals("1")) {
-            problems.add("log_bin is OFF (expected: started with --log-bin)");
+            problems.add("log_bin is OFF (start the engine with --log-bin=binlog)");
         }
         if (!session.value("SELECT @@GLOBAL.gtid_domain_id").equals("0")
                 || session.value("SELECT @@GLOBAL.gtid_slave_pos").contains(",")

@@ -1,5 +1,15 @@
 package io.shareddb.replication.engine.mariadb;
 
+import java.util.Comparator;
+
+import io.shareddb.replication.engine.EngineProgress;
+
+import java.util.stream.Stream;
+
+import java.util.Optional;
+
+import io.shareddb.replication.engine.external.EngineProblem;
+
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.EngineFamily;
 import io.shareddb.replication.engine.external.ExternalDialect;
@@ -13,7 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** MariaDB that somebody else runs. */
+/** The steps of taking an external MariaDB. */
 public final class MariaDbExternalDialect implements ExternalDialect {
     /** What a managed engine has on its command line and can be set while the applier does not run. */
     private static final List<String> SETTINGS = List.of(
@@ -46,73 +56,88 @@ public final class MariaDbExternalDialect implements ExternalDialect {
         return new MariaDbFamily();
     }
 
+    /** The {@code server_id} in a GTID grows with each epoch, and the sequence number with each transaction. */
     @Override
-    public String configuration() {
-        return "[mariadb] log_bin, init_rpl_role=SLAVE, skip_slave_start, read_only=1";
+    public EngineProgress progress(AdminSession session) {
+        Optional<MariaDbGtid> applied = lastGtid(session, "gtid_slave_pos");
+        Optional<MariaDbGtid> written = lastGtid(session, "gtid_binlog_pos")
+                .filter(gtid -> gtid.server() != ServerIds.FOLLOWER); // errant transactions are no progress
+        return Stream.concat(applied.stream(), written.stream())
+                .max(Comparator.comparingLong(MariaDbGtid::server).thenComparingLong(MariaDbGtid::sequence))
+                .map(last -> new EngineProgress(last.text(), Map.of("server", last.server(), "sequence", last.sequence())))
+                .orElse(new EngineProgress("", Map.of()));
+    }
+
+    private static Optional<MariaDbGtid> lastGtid(AdminSession session, String variable) {
+        return MariaDbPosition.parse(session.value("SELECT @@GLOBAL." + variable)).last();
     }
 
     @Override
-    public List<String> problems(AdminSession session) {
-        List<String> problems = new ArrayList<>();
+    public void writeLocally(AdminSession session, Runnable write) {
+        write.run(); // read_only does not apply to the operator's account
+    }
+
+    @Override
+    public List<EngineProblem> problems(AdminSession session) {
+        List<EngineProblem> problems = new ArrayList<>();
         Variables variables = Variables.of(session);
         if (session.rows("SHOW GRANTS").stream()
                 .flatMap(row -> row.values().stream())
                 .noneMatch(grant -> grant != null
                         && grant.startsWith("GRANT ALL PRIVILEGES ON *.*")
                         && grant.endsWith("WITH GRANT OPTION"))) {
-            problems.add("the account lacks privileges (expected: GRANT ALL PRIVILEGES ON *.* TO "
-                    + session.value("SELECT CURRENT_USER()") + " WITH GRANT OPTION)");
-            return problems;
+            return List.of(new EngineProblem("DB_USER lacks privileges (run GRANT ALL PRIVILEGES ON *.* TO "
+                    + session.value("SELECT CURRENT_USER()") + " WITH GRANT OPTION)"));
         }
         if (!session.value("SELECT VERSION()").matches("(10\\.([6-9]|[1-9]\\d)|1[1-9]|[2-9]\\d)\\..*")) {
-            problems.add("its version is " + session.value("SELECT VERSION()") + " (expected: 10.6 or newer)");
+            problems.add(new EngineProblem("its version is " + session.value("SELECT VERSION()") + " (expected: 10.6 or newer)"));
         }
         if (!variables.on("log_bin")) {
-            problems.add("log_bin is OFF (add the line: log_bin)");
+            // The default name of the binlog contains the host name, which changes when a container is recreated.
+            problems.add(new EngineProblem("log_bin is OFF", "--log-bin=binlog"));
         }
         if (variables.on("log_slave_updates")) {
-            problems.add("log_slave_updates is ON (add the line: log_slave_updates=0)");
+            problems.add(new EngineProblem("log_slave_updates is ON", "--log-slave-updates=0"));
         }
         if (variables.on("wsrep_on")) {
-            problems.add("it is part of a Galera cluster (add the line: wsrep_on=0)");
+            problems.add(new EngineProblem("it is part of a Galera cluster", "--wsrep-on=0"));
         }
         if (!variables.text("gtid_domain_id").equals("0")) {
-            problems.add("gtid_domain_id is " + variables.text("gtid_domain_id") + " (add the line: gtid_domain_id=0)");
+            problems.add(new EngineProblem("gtid_domain_id is " + variables.text("gtid_domain_id"), "--gtid-domain-id=0"));
         }
         // MariaDB logs a REVOKE ALL that fails with 1269 as a success.
         if (!Set.of("OFF", "1269").contains(variables.text("slave_skip_errors"))) {
-            problems.add("slave_skip_errors is " + variables.text("slave_skip_errors")
-                    + " (expected: 1269 or OFF; followers must apply everything else)");
+            problems.add(new EngineProblem("slave_skip_errors is " + variables.text("slave_skip_errors"), "--slave-skip-errors=1269"));
         }
         for (String filter : FILTERS) {
             if (!variables.text(filter).isEmpty()) {
-                problems.add(filter + " is " + variables.text(filter) + " (remove it: nothing may be left out)");
+                problems.add(new EngineProblem(filter + " is " + variables.text(filter) + " (remove this replication filter)"));
             }
         }
         for (Map<String, @Nullable String> slave : session.rows("SHOW ALL SLAVES STATUS")) {
             if (!AdminSession.text(slave, "connection_name").isEmpty()
                     || !AdminSession.text(slave, "master_user").startsWith("relay-")) {
-                problems.add("it replicates from " + AdminSession.text(slave, "master_host") + ":"
+                problems.add(new EngineProblem("it replicates from " + AdminSession.text(slave, "master_host") + ":"
                         + AdminSession.text(slave, "master_port")
-                        + " (execute: STOP ALL SLAVES; RESET SLAVE ALL for each of its connections)");
+                        + " (run STOP ALL SLAVES, then RESET SLAVE ALL for each connection)"));
             }
         }
         domains(session, problems);
         String engine = session.value("SELECT engine FROM information_schema.tables"
                 + " WHERE table_schema='mysql' AND table_name='gtid_slave_pos'");
         if (!engine.equalsIgnoreCase("InnoDB")) {
-            problems.add("mysql.gtid_slave_pos is in " + engine
-                    + " (execute: SET sql_log_bin=0; ALTER TABLE mysql.gtid_slave_pos ENGINE=InnoDB)");
+            problems.add(new EngineProblem("mysql.gtid_slave_pos uses " + engine
+                    + " (run SET sql_log_bin=0; ALTER TABLE mysql.gtid_slave_pos ENGINE=InnoDB)"));
         }
         return problems;
     }
 
-    private static void domains(AdminSession session, List<String> problems) {
+    private static void domains(AdminSession session, List<EngineProblem> problems) {
         for (String name : List.of("gtid_slave_pos", "gtid_binlog_pos")) {
             String position = session.value("SELECT @@GLOBAL." + name);
             if (position.contains(",") || !(position.isEmpty() || position.startsWith("0-"))) {
-                problems.add(name + " is " + position + ", not of GTID domain 0 alone (execute, where nobody else"
-                        + " replicates from it: RESET MASTER; SET GLOBAL gtid_slave_pos='')");
+                problems.add(new EngineProblem(name + " is " + position + ", but only GTID domain 0 is supported"
+                        + " (stop its replicas, then run RESET MASTER; SET GLOBAL gtid_slave_pos='')"));
             }
         }
     }

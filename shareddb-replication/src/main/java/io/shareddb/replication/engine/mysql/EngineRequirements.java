@@ -1,5 +1,7 @@
 package io.shareddb.replication.engine.mysql;
 
+import io.shareddb.replication.engine.external.EngineProblem;
+
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.sql.AdminSession;
 import java.util.ArrayList;
@@ -55,14 +57,14 @@ final class EngineRequirements {
             throw new EngineException("the engine is '" + version + "' (expected: MySQL 8.0.26 or newer)");
         }
         List<String> problems = new ArrayList<>();
-        foreignKeyProblem(session).ifPresent(problems::add);
+        foreignKeyProblem(session).ifPresent(problem -> problems.add(problem.text() + " (start the engine with " + problem.option() + ")"));
         if (!session.value("SELECT @@GLOBAL.log_bin").equals("1")) {
-            problems.add("log_bin is OFF (expected: started without --skip-log-bin)");
+            problems.add("log_bin is OFF (start the engine without --skip-log-bin)");
         }
         if (session.value("SELECT @@GLOBAL.server_id").equals(Long.toString(MySqlRelayDialect.SERVER_ID))
                 || session.value("SELECT @@GLOBAL.server_id").equals("0")) {
             problems.add("server_id is " + session.value("SELECT @@GLOBAL.server_id")
-                    + " (expected: neither 0 nor the relay's)");
+                    + " (start the engine with --server-id=1)");
         }
         if (!problems.isEmpty()) {
             throw new EngineException("the engine cannot be used: " + String.join("; ", problems));
@@ -70,9 +72,9 @@ final class EngineRequirements {
     }
 
     /** Since 9.6. {@code REPLACE} on a parent would keep its children on the leader, and delete them on followers. */
-    static Optional<String> foreignKeyProblem(AdminSession session) {
+    static Optional<EngineProblem> foreignKeyProblem(AdminSession session) {
         return session.row("SHOW GLOBAL VARIABLES WHERE variable_name='innodb_native_foreign_keys' AND value='OFF'")
-                .map(off -> "innodb_native_foreign_keys is OFF (add the line: innodb_native_foreign_keys=ON)");
+                .map(off -> new EngineProblem("innodb_native_foreign_keys is OFF", "--innodb-native-foreign-keys=ON"));
     }
 
     private static boolean atLeast8026(Matcher version) {
@@ -96,7 +98,7 @@ final class EngineRequirements {
 
     private static void persist(AdminSession session, Setting setting) {
         if (!session.value("SELECT @@GLOBAL." + setting.name()).equals(setting.value())) {
-            log.info("sets {} for good", setting.sql());
+            log.info("persisting the engine variable {}", setting.sql());
             session.execute("SET PERSIST " + setting.sql());
         }
     }
@@ -149,7 +151,7 @@ final class EngineRequirements {
             }
             session.execute("DO SLEEP(" + ANONYMOUS_POLL_MILLIS / 1000.0 + ")");
         }
-        throw new EngineException("transactions without GTID are open for more than "
-                + ANONYMOUS_POLLS * ANONYMOUS_POLL_MILLIS / 1000 + "s: end them, then gtid_mode can be switched on");
+        throw new EngineException("cannot enable gtid_mode: transactions without a GTID have been open for more than "
+                + ANONYMOUS_POLLS * ANONYMOUS_POLL_MILLIS / 1000 + "s (commit them or roll them back)");
     }
 }

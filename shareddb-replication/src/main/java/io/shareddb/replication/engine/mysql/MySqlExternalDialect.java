@@ -1,5 +1,11 @@
 package io.shareddb.replication.engine.mysql;
 
+import io.shareddb.replication.engine.external.EngineProblem;
+
+import io.shareddb.replication.engine.EngineProgress;
+
+import java.util.HashMap;
+
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.EngineFamily;
 import io.shareddb.replication.engine.external.ExternalDialect;
@@ -15,9 +21,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/**
- * MySQL that somebody else runs: nearly everything can be set while it runs, and {@code prepare} of its engine does so.
- */
+/** The steps of taking an external MySQL. Nearly all of its settings can be changed while it runs. */
 public final class MySqlExternalDialect implements ExternalDialect {
     private static final List<String> SETTINGS =
             List.of("replica_exec_mode=STRICT", "replica_net_timeout=10", "log_bin_trust_function_creators=1");
@@ -32,14 +36,48 @@ public final class MySqlExternalDialect implements ExternalDialect {
         return new MySqlFamily();
     }
 
+    /** Counts the executed transactions of each source UUID. */
     @Override
-    public String configuration() {
-        return "[mysqld] innodb_native_foreign_keys=ON since MySQL 9.6; log_bin must not be switched off";
+    public EngineProgress progress(AdminSession session) {
+        String executed = MySqlEngine.executed(session).text();
+        Map<String, Long> counters = new HashMap<>();
+        for (String source : executed.split(",", -1)) {
+            String[] parts = source.strip().split(":", -1);
+            for (int i = 1; i < parts.length; i++) {
+                if (parts[i].matches("\\d+(-\\d+)?")) { // other parts are tags
+                    String[] range = parts[i].split("-", -1);
+                    long count = Long.parseLong(range[range.length - 1]) - Long.parseLong(range[0]) + 1;
+                    counters.merge(parts[0], count, Long::sum);
+                }
+            }
+        }
+        return new EngineProgress(executed, counters);
+    }
+
+    /** Lifts {@code super_read_only} on a follower. The lock keeps this method from undoing a promotion. */
+    @Override
+    public void writeLocally(AdminSession session, Runnable write) {
+        MySqlEngine.lockReadOnly(session);
+        try {
+            boolean follows = session.value("SELECT @@GLOBAL.super_read_only").equals("1");
+            if (follows) {
+                session.execute("SET GLOBAL super_read_only=0"); // read_only stays
+            }
+            try {
+                write.run();
+            } finally {
+                if (follows) {
+                    session.execute("SET GLOBAL super_read_only=1");
+                }
+            }
+        } finally {
+            MySqlEngine.unlockReadOnly(session);
+        }
     }
 
     @Override
-    public List<String> problems(AdminSession session) {
-        List<String> problems = new ArrayList<>();
+    public List<EngineProblem> problems(AdminSession session) {
+        List<EngineProblem> problems = new ArrayList<>();
         Variables variables = Variables.of(session);
         if (session.rows("SHOW GRANTS").stream()
                 .flatMap(row -> row.values().stream())
@@ -48,29 +86,27 @@ public final class MySqlExternalDialect implements ExternalDialect {
                         && grant.contains("SUPER")
                         && grant.contains("CREATE USER")
                         && grant.endsWith("WITH GRANT OPTION"))) {
-            problems.add("the account lacks privileges (expected: GRANT ALL PRIVILEGES ON *.* TO "
-                    + session.value("SELECT CURRENT_USER()") + " WITH GRANT OPTION)");
-            return problems;
+            return List.of(new EngineProblem("DB_USER lacks privileges (run GRANT ALL PRIVILEGES ON *.* TO "
+                    + session.value("SELECT CURRENT_USER()") + " WITH GRANT OPTION)"));
         }
         if (!variables.on("log_bin")) {
-            problems.add("log_bin is OFF (remove the line skip_log_bin or disable_log_bin)");
+            problems.add(new EngineProblem("log_bin is OFF (remove --skip-log-bin and --disable-log-bin)", "--log-bin=binlog"));
         }
         EngineRequirements.foreignKeyProblem(session).ifPresent(problems::add);
         if (variables.text("server_id").equals("0")) {
-            problems.add("server_id is 0 (add the line: server_id=1)");
+            problems.add(new EngineProblem("server_id is 0", "--server-id=1"));
         }
         if (!variables.text("replica_skip_errors").matches("OFF|")) {
-            problems.add("replica_skip_errors is " + variables.text("replica_skip_errors")
-                    + " (remove it: followers must apply everything)");
+            problems.add(new EngineProblem("replica_skip_errors is " + variables.text("replica_skip_errors"), "--replica-skip-errors=OFF"));
         }
         if (variables.text("replica_parallel_type").equals("DATABASE")) {
-            problems.add("replica_parallel_type is DATABASE (add the line: replica_parallel_type=LOGICAL_CLOCK)");
+            problems.add(new EngineProblem("replica_parallel_type is DATABASE", "--replica-parallel-type=LOGICAL_CLOCK"));
         }
         for (Map<String, @Nullable String> replica : session.rows("SHOW REPLICA STATUS")) {
             if (!AdminSession.text(replica, "channel_name").isEmpty()
                     || !AdminSession.text(replica, "source_user").matches("relay-.*|")) {
-                problems.add("it replicates from " + AdminSession.text(replica, "source_host") + ":"
-                        + AdminSession.text(replica, "source_port") + " (execute: STOP REPLICA; RESET REPLICA ALL)");
+                problems.add(new EngineProblem("it replicates from " + AdminSession.text(replica, "source_host") + ":"
+                        + AdminSession.text(replica, "source_port") + " (run STOP REPLICA; RESET REPLICA ALL)"));
             }
         }
         return problems;
@@ -134,32 +170,15 @@ public final class MySqlExternalDialect implements ExternalDialect {
         session.execute("FLUSH PRIVILEGES");
     }
 
-    /**
-     * A follower's engine refuses this while it is {@code super_read_only}; the lock keeps a promotion from being
-     * undone here.
-     */
     @Override
     public void restoreOperator(AdminSession session, Credentials operator, List<String> hosts) {
         session.execute("SET SESSION sql_log_bin=0");
-        MySqlEngine.lockReadOnly(session);
-        try {
-            boolean follows = session.value("SELECT @@GLOBAL.super_read_only").equals("1");
-            if (follows) {
-                session.execute("SET GLOBAL super_read_only=0"); // read_only stays
-            }
-            try {
-                // Not by DROP USER: with its first account the session would lose the right to drop the second one.
-                session.execute("DELETE FROM mysql.user WHERE User = " + Quoting.string(operator.user()));
-                session.execute("FLUSH PRIVILEGES");
-                makeOperator(session, operator, hosts);
-            } finally {
-                if (follows) {
-                    session.execute("SET GLOBAL super_read_only=1");
-                }
-            }
-        } finally {
-            MySqlEngine.unlockReadOnly(session);
-        }
+        writeLocally(session, () -> {
+            // Not by DROP USER: with its first account the session would lose the right to drop the second one.
+            session.execute("DELETE FROM mysql.user WHERE User = " + Quoting.string(operator.user()));
+            session.execute("FLUSH PRIVILEGES");
+            makeOperator(session, operator, hosts);
+        });
     }
 
     @Override

@@ -20,11 +20,16 @@ public final class LoadMarker {
         session.execute("SET GLOBAL innodb_flush_log_at_trx_commit=" + durability);
     }
 
+    /** Tells whether a copy into the engine was started and not finished. */
+    public static boolean exists(AdminSession session) {
+        return session.row("SELECT 1 FROM information_schema.tables WHERE table_schema='mysql' AND"
+                        + " table_name='shareddb_loading'")
+                .isPresent();
+    }
+
     /** Throws if the engine must be loaded again before it may serve. */
     public static void check(AdminSession session) {
-        if (session.row("SELECT 1 FROM information_schema.tables WHERE table_schema='mysql' AND"
-                        + " table_name='shareddb_loading'")
-                .isPresent()) {
+        if (exists(session)) {
             throw new IncompleteCopyException(
                     "a copy into this engine was begun and not finished: it must be loaded again");
         }

@@ -191,7 +191,7 @@ class MariaDbEngineIT {
         assertThat(engine.value("SELECT @@slave_skip_errors")).isEqualTo("1269");
         try (AdminSession session = AdminSession.open(engine.process().access().administration())) {
             assertThat(new MariaDbExternalDialect().problems(session))
-                    .noneMatch(problem -> problem.contains("slave_skip_errors"));
+                    .noneMatch(problem -> problem.text().contains("slave_skip_errors"));
         }
     }
 }

@@ -68,7 +68,7 @@ class ExternalEngineIT {
             engines.get(1).start();
             Poll.until(() -> "it says what it waits for: " + cluster.node(2).status(), LONG, () -> cluster.node(2)
                     .reason()
-                    .contains("waits for its engine: the engine at 127.0.0.1:"
+                    .contains("waits for its engine: cannot log in to the engine at 127.0.0.1:"
                             + engines.get(2).port()));
             Poll.until(() -> "another says so, too: " + cluster.node(0).status(), LONG, () -> cluster.node(0)
                     .reason()
@@ -100,7 +100,7 @@ class ExternalEngineIT {
                 TestNode stranger = engines.get(0).assignTo(other.node(0)).start();
                 Poll.until(() -> "refused: " + stranger.status(), LONG, () -> stranger.reason()
                         .contains("belongs to node"));
-                assertThat(stranger.reason()).contains("is not touched");
+                assertThat(stranger.reason()).contains("which is running", "was not changed");
             }
         }
     }
@@ -126,20 +126,12 @@ class ExternalEngineIT {
                 TestNode node = engine.assignTo(cluster.node(0)).start();
                 Poll.until(() -> "refused: " + node.status(), LONG, () -> node.reason()
                         .contains("cannot be used"));
-                if (EngineUnderTest.isMySql()) {
-                    assertThat(node.reason())
-                            .contains("log_bin is OFF (remove the line skip_log_bin or disable_log_bin)")
-                            .contains("Its configuration file needs: [mysqld] innodb_native_foreign_keys=ON");
-                } else {
-                    assertThat(node.reason())
-                            .contains("log_bin is OFF (add the line: log_bin)")
-                            .contains("Its configuration file needs: [mariadb] log_bin");
-                }
+                assertThat(node.reason()).contains("log_bin is OFF", "under 'command:'): --log-bin=binlog", "[mysqld]: log-bin=binlog");
                 try (Connection connection = engine.connect();
                         Statement statement = connection.createStatement()) {
                     for (String option :
                             Engines.column(statement, "SHOW VARIABLES LIKE 'innodb_native_foreign_keys'")) {
-                        assertThat(node.reason()).contains(option + " is OFF (add the line: ");
+                        assertThat(node.reason()).contains("--" + option.replace('_', '-') + "=ON");
                     }
                     assertThat(Engines.column(statement, "SHOW TABLES FROM mysql LIKE 'shareddb_node'"))
                             .isEmpty();

@@ -1,0 +1,10 @@
+package io.shareddb.replication.engine.external;
+
+import io.shareddb.replication.engine.EngineException;
+
+/** Signals that the running operator of another node owns the engine. */
+public final class EngineInUseException extends EngineException {
+    EngineInUseException(String message) {
+        super(message);
+    }
+}

@@ -1,0 +1,169 @@
+package io.shareddb.server.endtoend;
+
+import io.shareddb.junit.TestNode;
+
+import java.nio.file.Path;
+
+import java.util.stream.Collectors;
+
+import java.io.UncheckedIOException;
+
+import java.sql.SQLException;
+
+import org.junit.jupiter.api.BeforeAll;
+
+import java.util.TreeSet;
+
+import io.shareddb.replication.engine.EngineUnderTest;
+
+import java.sql.Statement;
+
+import java.util.Set;
+
+import java.sql.Connection;
+
+import org.junit.jupiter.api.io.TempDir;
+
+import io.shareddb.server.config.Setting;
+
+import io.shareddb.junit.internal.FreePorts;
+
+import java.util.List;
+
+import java.nio.file.Files;
+
+import org.junit.jupiter.api.Test;
+
+import io.shareddb.junit.TestCluster;
+
+import org.junit.jupiter.api.AfterEach;
+
+import java.util.HashSet;
+
+import io.shareddb.junit.internal.Engines;
+
+import io.shareddb.replication.folder.Folders;
+
+import java.time.Duration;
+
+import io.shareddb.junit.internal.Poll;
+
+import java.io.IOException;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Operators are recreated without their data directories, while their external engines keep running. */
+class RecreatedOperatorIT {
+    private static final Duration LONG = Duration.ofMinutes(2);
+
+    @TempDir
+    static Path shared;
+
+    @SuppressWarnings("NullAway.Init") // by makeData
+    private static Path data;
+
+    private List<ExternalServer> engines = List.of();
+
+    @BeforeAll
+    static void makeData() throws InterruptedException, SQLException {
+        data = ExternalServer.template(EngineUnderTest.binaries(), shared.resolve("template"));
+    }
+
+    @AfterEach
+    void stopEngines() {
+        engines.forEach(ExternalServer::close);
+    }
+
+    @Test
+    void clusterOfOneAdoptsItsEngineAgainAndSkipsTheInitialScripts(@TempDir Path scripts) throws Exception {
+        Files.writeString(scripts.resolve("shop.sql"), "CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY);");
+        try (TestCluster cluster = TestCluster.builder()
+                .nodes(1)
+                .set(Setting.INIT_SQL_DIR, scripts.toString())
+                .build()) {
+            start(cluster);
+            TestNode node = cluster.node(0);
+            node.execute("INSERT INTO shop.t VALUES (1)");
+
+            delete(node);
+            node.start();
+            cluster.awaitHealthy();
+            node.execute("INSERT INTO shop.t VALUES (2)");
+
+            try (Connection connection = node.connect("");
+                    Statement statement = connection.createStatement()) {
+                assertThat(Engines.column(statement, "SELECT id FROM shop.t ORDER BY id")).containsExactly("1", "2");
+            }
+        }
+    }
+
+    @Test
+    void noCommitIsLostWhenOperatorsAreRecreatedInTurnAndThenTogether() throws Exception {
+        try (TestCluster cluster = TestCluster.builder().build()) {
+            start(cluster);
+            try (RowWriters writers = RowWriters.start(cluster, "recreated", 1)) {
+                for (TestNode node : cluster.nodes()) {
+                    writers.awaitAcknowledged(20, LONG);
+                    delete(node);
+                    node.setPorts(FreePorts.block(4)); // the leader cannot recognize the node by its address
+                    node.set(Setting.PEERS, peers(cluster));
+                    node.start();
+                    Poll.until(() -> "/readyz of " + cluster.describe(), LONG, node::isReady);
+                    assertThat(node.status().path("votes").asBoolean()).isTrue();
+                }
+                cluster.awaitReady();
+                awaitThreeRecordedVoters();
+
+                TestNode lagging = cluster.follower();
+                delete(lagging);
+                writers.awaitAcknowledged(20, LONG);
+                cluster.nodes().stream().filter(node -> !node.equals(lagging)).toList().forEach(RecreatedOperatorIT::delete);
+                cluster.nodes().forEach(node -> node.set(Setting.PEERS, peers(cluster)));
+                cluster.startNodes();
+                cluster.awaitReady();
+
+                writers.awaitAcknowledged(20, LONG);
+                writers.stopAndVerify();
+            }
+        }
+    }
+
+    private void start(TestCluster cluster) throws IOException {
+        engines = ExternalServer.forEachNode(cluster, data, ExternalServer.documented(EngineUnderTest.binaries()));
+        for (ExternalServer engine : engines) {
+            engine.start();
+        }
+        cluster.startNodes();
+        cluster.awaitHealthy();
+    }
+
+    private static String peers(TestCluster cluster) {
+        return cluster.nodes().stream()
+                .map(node -> node.host() + ":" + node.apiPort())
+                .collect(Collectors.joining(","));
+    }
+
+    private static void delete(TestNode node) {
+        node.stop();
+        try {
+            Folders.delete(node.layout().directory());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void awaitThreeRecordedVoters() {
+        Poll.until("every engine lists the three new voters", LONG, () -> {
+            Set<String> lists = new HashSet<>();
+            Set<String> owners = new TreeSet<>();
+            for (ExternalServer engine : engines) {
+                try (Connection connection = engine.connect();
+                        Statement statement = connection.createStatement()) {
+                    lists.addAll(Engines.column(statement, "SELECT voters FROM mysql.shareddb_node"));
+                    owners.addAll(Engines.column(statement, "SELECT node_id FROM mysql.shareddb_node"));
+                }
+            }
+            return lists.equals(Set.of(String.join(",", owners)));
+        });
+    }
+}
