@@ -1,0 +1,52 @@
+package io.shareddb.server.endtoend;
+
+import io.shareddb.replication.engine.managed.EngineBinaries;
+import io.shareddb.testing.Tags;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs a cluster on external MySQL 8 engines with default options. {@code .ci/install-tools compat} installs them. */
+@Tag(Tags.COMPAT)
+class MySql8IT {
+    private static final Duration LONG = Duration.ofMinutes(2);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mysqld-8.4", "mysqld-8.0"})
+    void clusterSurvivesASwitchoverAndTheLossOfAllDataDirectories(String program, @TempDir Path directory)
+            throws Exception {
+        EngineBinaries binaries = EngineBinaries.find(program);
+        Path data = ExternalServer.template(binaries, directory.resolve("template"));
+        List<ExternalServer> engines = new ArrayList<>();
+        try (TestCluster cluster = TestCluster.builder().build()) {
+            for (TestNode node : cluster.nodes()) {
+                ExternalServer engine =
+                        new ExternalServer(binaries, data, directory.resolve(node.name()), FreePorts.block(1), List.of());
+                engines.add(engine);
+                engine.assignTo(node);
+                engine.start();
+            }
+            cluster.startNodes();
+            cluster.awaitHealthy();
+            try (RowWriters writers = RowWriters.start(cluster, "mysql8", 1)) {
+                writers.awaitAcknowledged(20, LONG);
+                cluster.switchover();
+                writers.awaitAcknowledged(20, LONG);
+                for (TestNode node : cluster.nodes()) {
+                    node.stop();
+                    Folders.delete(node.layout().directory());
+                }
+                cluster.startNodes();
+                cluster.awaitReady();
+                writers.awaitAcknowledged(20, LONG);
+                writers.stopAndVerify();
+            }
+        } finally {
+            engines.forEach(ExternalServer::close);
+        }
+    }
+}
