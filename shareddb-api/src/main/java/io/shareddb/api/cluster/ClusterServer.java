@@ -123,7 +123,14 @@ public final class ClusterServer implements AutoCloseable {
     }
 
     private void management(HttpServerExchange exchange) throws Exception {
-        byte[] body = exchange.getInputStream().readAllBytes(); // bounded by the server
+        byte[] body;
+        try {
+            body = exchange.getInputStream().readAllBytes(); // bounded by the server
+        } catch (IOException e) { // the caller is stopping
+            log.debug("a forwarded request was cut short: {}", e.getMessage());
+            exchange.getConnection().close();
+            return;
+        }
         JsonResponses.sendJson(exchange, 200, management(Operations.read(body, ForwardedRequest.class)));
     }
 

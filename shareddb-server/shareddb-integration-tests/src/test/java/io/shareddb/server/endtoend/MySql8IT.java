@@ -1,5 +1,15 @@
 package io.shareddb.server.endtoend;
 
+import io.shareddb.replication.folder.Folders;
+
+import io.shareddb.junit.TestNode;
+
+import java.util.ArrayList;
+
+import io.shareddb.junit.internal.FreePorts;
+
+import io.shareddb.junit.TestCluster;
+
 import io.shareddb.replication.engine.managed.EngineBinaries;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
