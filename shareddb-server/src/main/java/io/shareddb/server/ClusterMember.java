@@ -1,13 +1,5 @@
 package io.shareddb.server;
 
-import io.shareddb.replication.log.LogState;
-
-import java.util.stream.Stream;
-
-import java.util.function.Predicate;
-
-import io.shareddb.cluster.member.NodeKind;
-
 import io.shareddb.api.check.CheckedEngine;
 import io.shareddb.api.check.UncheckedDefinitions;
 import io.shareddb.api.cluster.HttpPeerClient;
@@ -16,6 +8,7 @@ import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.membership.MembershipManager;
 import io.shareddb.cluster.peer.EngineSummary;
@@ -50,6 +43,7 @@ import io.shareddb.replication.engine.managed.ManagedEngine;
 import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.folder.FileIdentity;
 import io.shareddb.replication.log.LogCorruptException;
+import io.shareddb.replication.log.LogState;
 import io.shareddb.replication.log.LogTimings;
 import io.shareddb.replication.log.NodeId;
 import io.shareddb.replication.log.RemovedException;
@@ -79,6 +73,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -450,7 +446,10 @@ final class ClusterMember implements AutoCloseable {
         }
         LogState state = log.state();
         List<String> ids = Stream.concat(state.members().all().stream(), state.committedMembers().all().stream())
-                .filter(id -> directory.member(id).map(member -> member.kind() == NodeKind.FULL).orElse(true))
+                .filter(id -> directory
+                        .member(id)
+                        .map(member -> member.kind() == NodeKind.FULL)
+                        .orElse(true))
                 .map(NodeId::value)
                 .distinct()
                 .sorted()

@@ -1,17 +1,15 @@
 package io.shareddb.server;
 
-import io.shareddb.replication.engine.PreviousOwner;
-
-import io.shareddb.cluster.member.NodeKind;
-
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.DataSourceFactory;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineFamily;
 import io.shareddb.replication.engine.EngineProcess;
 import io.shareddb.replication.engine.FoundEngine;
+import io.shareddb.replication.engine.PreviousOwner;
 import io.shareddb.replication.engine.external.EngineOwner;
 import io.shareddb.replication.engine.external.ExistingData;
 import io.shareddb.replication.engine.external.ExternalEngine;
@@ -87,7 +85,8 @@ final class EngineChoice {
 
     /** Stores the engine's previous owner, which this node replaces if it joins or forms a cluster with this engine. */
     private FoundEngine rememberOwner(FoundEngine found, LocalNode local) {
-        String owner = Optional.ofNullable(found.previous()).map(PreviousOwner::node).orElse("");
+        String owner =
+                Optional.ofNullable(found.previous()).map(PreviousOwner::node).orElse("");
         try {
             if (local.agreed().isEmpty() && !owner.equals(previousOwner())) {
                 DurableFiles.write(layout.engineOwner(), owner + "\n");
@@ -99,16 +98,18 @@ final class EngineChoice {
     }
 
     private String previousOwner() throws IOException {
-        return Files.exists(layout.engineOwner()) ? Files.readString(layout.engineOwner()).strip() : "";
+        return Files.exists(layout.engineOwner())
+                ? Files.readString(layout.engineOwner()).strip()
+                : "";
     }
 
     /** A data directory that was there before the node is somebody's, and would be replaced: better to refuse it. */
     void checkFresh() {
         Path data = layout.directory().resolve("data");
         if (config.engine().external().isEmpty() && Files.exists(data)) {
-            throw new EngineException(
-                    data + " holds an engine's files, but this node is in no cluster yet. To adopt that database, start its"
-                            + " engine yourself and set ENGINE_HOST and ENGINE_PORT. Otherwise move the directory away");
+            throw new EngineException(data
+                    + " holds an engine's files, but this node is in no cluster yet. To adopt that database, start its"
+                    + " engine yourself and set ENGINE_HOST and ENGINE_PORT. Otherwise move the directory away");
         }
     }
 
@@ -128,7 +129,10 @@ final class EngineChoice {
                         place.port(),
                         account(),
                         new OperatorFile(layout.engineAccount()),
-                        owner, existing, adopted, connections,
+                        owner,
+                        existing,
+                        adopted,
+                        connections,
                         List.of(new MariaDbExternalDialect(), new MySqlExternalDialect())));
     }
 
@@ -149,7 +153,8 @@ final class EngineChoice {
                 membership.clusterId(),
                 local.id().value(),
                 local.former().map(former -> former.id().value()).orElse(previousOwner()));
-        Optional<ExternalEngineConfig> external = external(owner, existing(membership, local.id()), membership.adopted() != null);
+        Optional<ExternalEngineConfig> external =
+                external(owner, existing(membership, local.id()), membership.adopted() != null);
         if (external.isPresent()) {
             ExternalEngine engine = new ExternalEngine(external.get(), family(external.get(), waits));
             if (!local.logBegun() && membership.member(local.id()).isPresent()) {

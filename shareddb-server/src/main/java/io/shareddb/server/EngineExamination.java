@@ -1,15 +1,12 @@
 package io.shareddb.server;
 
-import java.time.Duration;
-
-import io.shareddb.replication.engine.external.EngineInUseException;
-
-import io.shareddb.cluster.role.RoleSettings;
-
 import io.shareddb.cluster.bootstrap.OwnEngine;
+import io.shareddb.cluster.role.RoleSettings;
 import io.shareddb.replication.engine.ContentDigest;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.FoundEngine;
+import io.shareddb.replication.engine.external.EngineInUseException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +29,8 @@ final class EngineExamination implements OwnEngine, AutoCloseable {
     private static final long COMPARE_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     /** The longest time that a running operator needs to reconnect to its engine after a failure. */
-    private static final Duration RECONNECT = RoleSettings.defaults().maxBackOff().plusSeconds(5);
+    private static final Duration RECONNECT =
+            RoleSettings.defaults().maxBackOff().plusSeconds(5);
 
     /** Reads what the engine holds; hears how far it is. */
     interface Reading extends Function<Consumer<ContentDigest>, ContentDigest> {}
@@ -129,7 +127,7 @@ final class EngineExamination implements OwnEngine, AutoCloseable {
             if (seenInUse && found.previous() != null && System.nanoTime() - failedNanos < RECONNECT.toNanos()) {
                 seen = new Seen(
                         Optional.empty(),
-                        "the engine's owner has just disconnected; this node takes over unless the owner returns within "
+                        "the engine's owner has disconnected; this node takes over unless it returns within  "
                                 + RECONNECT.toSeconds() + " s");
                 return;
             }

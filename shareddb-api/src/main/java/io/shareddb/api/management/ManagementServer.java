@@ -118,7 +118,11 @@ public final class ManagementServer implements AutoCloseable {
                 .get(
                         "/readyz",
                         exchange -> probe(
-                                exchange, ready(service.member(), service.status()) && !lockedOut() && !initializing() && !awaitsPromotion()))
+                                exchange,
+                                ready(service.member(), service.status())
+                                        && !lockedOut()
+                                        && !initializing()
+                                        && !awaitsPromotion()))
                 .get("/primary", exchange -> probe(exchange, service.status().writable() && !lockedOut()))
                 .otherwise(new Pages(pages))
                 .handler();
@@ -206,6 +210,7 @@ public final class ManagementServer implements AutoCloseable {
     /** A rolling update must not stop the next voter before this one counts towards the quorum. */
     private boolean awaitsPromotion() {
         Member own = service.member();
-        return own.kind().votes() && service.log().filter(members -> !members.votes(own.id())).isPresent();
+        return own.kind().votes()
+                && service.log().filter(members -> !members.votes(own.id())).isPresent();
     }
 }

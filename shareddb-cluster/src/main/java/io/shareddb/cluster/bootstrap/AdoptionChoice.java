@@ -1,12 +1,11 @@
 package io.shareddb.cluster.bootstrap;
 
-import io.shareddb.replication.engine.PreviousOwner;
-
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.replication.engine.EngineKind;
 import io.shareddb.replication.engine.FoundEngine;
+import io.shareddb.replication.engine.PreviousOwner;
 import io.shareddb.replication.log.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,7 +56,9 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
          * Whether this node may agree to {@code plan}: data are given up only for those of the node that it was told.
          */
         void check(Membership plan) {
-            if (previous().filter(owner -> plan.replaces().contains(owner.cluster())).isPresent()) {
+            if (previous()
+                    .filter(owner -> plan.replaces().contains(owner.cluster()))
+                    .isPresent()) {
                 return; // the proposer has applied the rules of Reformation
             }
             String adopted = Optional.ofNullable(plan.adopted())
@@ -134,9 +135,8 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
     }
 
     private static AdoptionChoice named(String name, List<Candidate> candidates) {
-        List<Candidate> found = candidates.stream()
-                .filter(each -> each.member().isCalled(name))
-                .toList();
+        List<Candidate> found =
+                candidates.stream().filter(each -> each.member().isCalled(name)).toList();
         if (found.size() != 1) {
             return undecided("ADOPT=" + name + " names " + found.size() + " nodes (expected: one of "
                     + String.join(
@@ -161,7 +161,8 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
         Map<String, FoundEngine> engines = new LinkedHashMap<>();
         List<String> names = new ArrayList<>();
         // On Flux, all nodes have the same name.
-        boolean unique = full.stream().map(each -> each.member().name()).distinct().count() == full.size();
+        boolean unique =
+                full.stream().map(each -> each.member().name()).distinct().count() == full.size();
         for (Candidate each : full) {
             String label = unique ? each.member().name() : each.member().host();
             if (each.engine() != null) {

@@ -1,9 +1,5 @@
 package io.shareddb.cluster.bootstrap;
 
-import io.shareddb.replication.engine.PreviousOwner;
-
-import java.util.Objects;
-
 import io.shareddb.cluster.discovery.Discovery;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
@@ -15,11 +11,13 @@ import io.shareddb.cluster.peer.OperationClient;
 import io.shareddb.cluster.peer.PeerClient;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.replication.engine.FoundEngine;
+import io.shareddb.replication.engine.PreviousOwner;
 import io.shareddb.replication.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -223,7 +221,8 @@ public final class Formation {
                 newClusterId.get(),
                 config.clusterName(),
                 fresh,
-                choice.adopted().orElse(null), choice.replaces()));
+                choice.adopted().orElse(null),
+                choice.replaces()));
         log.info("{} proposes to form {}", own.id(), plan.describe());
         return complete(plan, peers);
     }

@@ -43,7 +43,8 @@ final class Reformation {
         List<Orphan> orphans = candidates.stream()
                 .flatMap(each -> each.previous().map(previous -> new Orphan(each.member(), previous)).stream())
                 .toList();
-        Set<String> present = orphans.stream().map(each -> each.previous().node()).collect(Collectors.toSet());
+        Set<String> present =
+                orphans.stream().map(each -> each.previous().node()).collect(Collectors.toSet());
         String engines = orphans.stream().map(Orphan::describe).collect(Collectors.joining(", "));
         if (present.size() < orphans.size()) {
             return AdoptionChoice.undecided("two nodes use the same engine, or copies of one engine: " + engines
@@ -51,12 +52,15 @@ final class Reformation {
         }
         for (Candidate each : candidates) {
             if (each.previous().isEmpty() && each.holdsData()) {
-                return AdoptionChoice.undecided("the engine of " + each.member().describe() + " holds data that does not"
-                        + " come from the cluster of " + engines + ". Check its ENGINE_HOST and ENGINE_PORT");
+                return AdoptionChoice.undecided(
+                        "the engine of " + each.member().describe() + " holds data that does not"
+                                + " come from the cluster of " + engines + ". Check its ENGINE_HOST and ENGINE_PORT");
             }
         }
-        List<String> clusters =
-                orphans.stream().map(each -> each.previous().cluster()).distinct().toList();
+        List<String> clusters = orphans.stream()
+                .map(each -> each.previous().cluster())
+                .distinct()
+                .toList();
         List<Orphan> complete =
                 orphans.stream().filter(each -> each.previous().complete()).toList();
         Optional<Orphan> named = complete.stream()
@@ -78,14 +82,16 @@ final class Reformation {
         return AdoptionChoice.undecided("the cluster cannot form again automatically, because "
                 + doubt.orElse("no engine has all transactions of the other engines") + ". The engines belonged to "
                 + engines + ". If nodes of the old cluster are still running, list them in PEERS. Otherwise set "
-                + choices + " on all nodes: the cluster then keeps the data of that engine and reseeds the other engines");
+                + choices
+                + " on all nodes: the cluster then keeps the data of that engine and reseeds the other engines");
     }
 
     /** On a tie, a killed leader wins: MySQL does not report the commits that still wait for an acknowledgement. */
     private static Optional<Orphan> mostAdvanced(List<Orphan> orphans) {
         return orphans.stream()
-                .filter(one -> orphans.stream()
-                        .allMatch(other -> one.previous().progress().includes(other.previous().progress())))
+                .filter(one -> orphans.stream().allMatch(other -> one.previous()
+                        .progress()
+                        .includes(other.previous().progress())))
                 .max(Comparator.comparing(each -> each.previous().writable()));
     }
 

@@ -1,9 +1,5 @@
 package io.shareddb.cluster.membership;
 
-import java.util.function.Predicate;
-
-import io.shareddb.replication.engine.PreviousOwner;
-
 import io.shareddb.cluster.bootstrap.EngineSeries;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
@@ -20,6 +16,7 @@ import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.replication.engine.EngineKind;
 import io.shareddb.replication.engine.FoundEngine;
+import io.shareddb.replication.engine.PreviousOwner;
 import io.shareddb.replication.log.AppendException;
 import io.shareddb.replication.log.LogSegment;
 import io.shareddb.replication.log.LogState;
@@ -36,6 +33,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -213,13 +211,15 @@ public final class MembershipManager {
     /** Removes the member that lost its data directory: the previous owner of the engine, or else of the address. */
     private CompletionStage<Void> removePredecessor(Member joining, @Nullable FoundEngine found) {
         Members members = leading().map(LogState::committedMembers).orElseThrow(() -> refused("leadership was lost"));
-        Optional<String> owner = Optional.ofNullable(found).map(FoundEngine::previous).map(PreviousOwner::node);
+        Optional<String> owner =
+                Optional.ofNullable(found).map(FoundEngine::previous).map(PreviousOwner::node);
         if (owner.equals(Optional.of(own.id().value()))) {
             return CompletableFuture.failedFuture(refused("its engine belongs to the leader (check ENGINE_HOST)"));
         }
         for (PeerStatus peer : peers.get()) {
             Member former = peer.member();
-            boolean replaced = owner.map(former.id().value()::equals).orElse(former.api().equals(joining.api()));
+            boolean replaced =
+                    owner.map(former.id().value()::equals).orElse(former.api().equals(joining.api()));
             if (replaced && !former.id().equals(joining.id()) && members.has(former.id())) {
                 if (peer.reachable()) {
                     return CompletableFuture.failedFuture(

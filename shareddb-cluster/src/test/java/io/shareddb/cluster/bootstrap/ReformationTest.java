@@ -1,31 +1,20 @@
 package io.shareddb.cluster.bootstrap;
 
-import java.util.Map;
-
-import io.shareddb.replication.log.NodeId;
-
-import io.shareddb.cluster.member.Member;
-
-import io.shareddb.replication.engine.FoundEngine;
-
-import java.util.stream.IntStream;
-
-import io.shareddb.replication.engine.PreviousOwner;
-
-import org.junit.jupiter.api.Test;
-
-import io.shareddb.replication.engine.EngineContent;
-
-import io.shareddb.cluster.member.Membership;
-
-import io.shareddb.replication.engine.EngineProgress;
-
-import java.util.List;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.cluster.bootstrap.AdoptionChoice.Candidate;
+import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.member.Membership;
+import io.shareddb.replication.engine.EngineContent;
+import io.shareddb.replication.engine.EngineProgress;
+import io.shareddb.replication.engine.FoundEngine;
+import io.shareddb.replication.engine.PreviousOwner;
+import io.shareddb.replication.log.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class ReformationTest {
     private static final List<String> VOTERS = List.of("old1", "old2", "old3");
@@ -40,7 +29,8 @@ class ReformationTest {
 
     @Test
     void adoptFromAnEarlierMigrationDoesNotSelectALaggingEngine() {
-        assertThat(choose("node1", engine("old1", 4, 0), engine("old2", 4, 0), engine("old3", 5, 0)).adopted())
+        assertThat(choose("node1", engine("old1", 4, 0), engine("old2", 4, 0), engine("old3", 5, 0))
+                        .adopted())
                 .contains(member(3).id());
     }
 
@@ -50,18 +40,21 @@ class ReformationTest {
 
         assertThat(choice.adopted()).isEmpty();
         assertThat(choice.problem()).contains("voters are missing: old2, old3", "PEERS", "ADOPT=old1");
-        assertThat(choose("old1", engine("old1", 5, 0)).adopted()).contains(member(1).id());
+        assertThat(choose("old1", engine("old1", 5, 0)).adopted())
+                .contains(member(1).id());
     }
 
     @Test
     void emptyEngineDoesNotStandInForAVoter() {
-        assertThat(choose("", engine("old1", 5, 0), engine("old2", 5, 0), FoundEngine.NONE).problem())
+        assertThat(choose("", engine("old1", 5, 0), engine("old2", 5, 0), FoundEngine.NONE)
+                        .problem())
                 .contains("voters are missing: old3");
     }
 
     @Test
     void divergedEnginesNeedAChoice() {
-        assertThat(choose("", engine("old1", 7, 0), engine("old2", 5, 1), engine("old3", 5, 1)).problem())
+        assertThat(choose("", engine("old1", 7, 0), engine("old2", 5, 1), engine("old3", 5, 1))
+                        .problem())
                 .contains("no engine has all transactions", "ADOPT=old1 or ADOPT=old2 or ADOPT=old3");
     }
 
@@ -69,7 +62,8 @@ class ReformationTest {
     void interruptedReseedIsNeverAdopted() {
         FoundEngine partial = found(new PreviousOwner("old", "old1", VOTERS, progress(9, 0), false, false));
 
-        assertThat(choose("old1", partial, engine("old2", 5, 0), engine("old3", 4, 0)).adopted())
+        assertThat(choose("old1", partial, engine("old2", 5, 0), engine("old3", 4, 0))
+                        .adopted())
                 .contains(member(2).id());
     }
 
@@ -77,19 +71,22 @@ class ReformationTest {
     void engineWithoutAListOfVotersNeedsAChoice() {
         FoundEngine unlisted = found(new PreviousOwner("old", "old1", List.of(), progress(0, 0), true, false));
 
-        assertThat(choose("", unlisted, engine("old2", 5, 0), engine("old3", 5, 0)).problem())
+        assertThat(choose("", unlisted, engine("old2", 5, 0), engine("old3", 5, 0))
+                        .problem())
                 .contains("old1 has no list of the voters");
     }
 
     @Test
     void twoNodesNeverShareAnEngine() {
-        assertThat(choose("old1", engine("old1", 5, 0), engine("old1", 5, 0), engine("old3", 5, 0)).problem())
+        assertThat(choose("old1", engine("old1", 5, 0), engine("old1", 5, 0), engine("old3", 5, 0))
+                        .problem())
                 .contains("two nodes use the same engine");
     }
 
     @Test
     void nodeRejectsAPlanThatOverlooksThePreviousOwner() {
-        Membership plan = new Membership("new", "shop", List.of(member(1), member(2)), member(2).id());
+        Membership plan = new Membership(
+                "new", "shop", List.of(member(1), member(2)), member(2).id());
 
         assertThatThrownBy(() -> new Candidate(member(1), engine("old1", 5, 0), "node2").check(plan))
                 .isInstanceOf(IllegalArgumentException.class);
@@ -102,10 +99,13 @@ class ReformationTest {
         Membership foreign = new Membership("other", "shop", List.of(member(2)));
 
         assertThat(Reformation.joinProblem(member(1), previous, own, "")).isEmpty();
-        assertThat(Reformation.joinProblem(member(1), previous, foreign, "other")).isPresent();
-        assertThat(Reformation.joinProblem(member(1), previous, own.replacedBy("new"), "").orElseThrow())
+        assertThat(Reformation.joinProblem(member(1), previous, foreign, "other"))
+                .isPresent();
+        assertThat(Reformation.joinProblem(member(1), previous, own.replacedBy("new"), "")
+                        .orElseThrow())
                 .contains("ADOPT=new");
-        assertThat(Reformation.joinProblem(member(1), previous, own.replacedBy("new"), "new")).isEmpty();
+        assertThat(Reformation.joinProblem(member(1), previous, own.replacedBy("new"), "new"))
+                .isEmpty();
     }
 
     private static AdoptionChoice choose(String adopt, FoundEngine... engines) {

@@ -1,10 +1,9 @@
 package io.shareddb.replication.engine;
 
-import java.util.List;
-
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.FileCopies;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

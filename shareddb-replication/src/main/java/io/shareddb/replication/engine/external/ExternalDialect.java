@@ -1,9 +1,8 @@
 package io.shareddb.replication.engine.external;
 
-import io.shareddb.replication.engine.EngineProgress;
-
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.EngineFamily;
+import io.shareddb.replication.engine.EngineProgress;
 import io.shareddb.replication.engine.sql.AdminSession;
 import java.util.List;
 

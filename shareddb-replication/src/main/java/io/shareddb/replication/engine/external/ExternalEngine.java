@@ -1,11 +1,5 @@
 package io.shareddb.replication.engine.external;
 
-import io.shareddb.replication.engine.PreviousOwner;
-
-import io.shareddb.replication.engine.sql.LoadMarker;
-
-import io.shareddb.replication.engine.sql.Sessions;
-
 import io.shareddb.replication.engine.ContentDigest;
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.DataSourceFactory;
@@ -16,10 +10,13 @@ import io.shareddb.replication.engine.EngineFamily;
 import io.shareddb.replication.engine.EngineKind;
 import io.shareddb.replication.engine.EngineProcess;
 import io.shareddb.replication.engine.FoundEngine;
+import io.shareddb.replication.engine.PreviousOwner;
 import io.shareddb.replication.engine.sql.AdminSession;
 import io.shareddb.replication.engine.sql.Content;
 import io.shareddb.replication.engine.sql.DigestReader;
+import io.shareddb.replication.engine.sql.LoadMarker;
 import io.shareddb.replication.engine.sql.OperatorGuard;
+import io.shareddb.replication.engine.sql.Sessions;
 import io.shareddb.replication.gtid.EnginePosition;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -110,7 +107,9 @@ public final class ExternalEngine implements EngineProcess {
             Optional<OwnerMarker> marker = OwnerMarker.read(session);
             marker.ifPresent(found -> found.requireAbandoned(session, config.place()));
             List<EngineProblem> problems = new ArrayList<>(dialect.problems(session));
-            EngineClock.problem(session, System::currentTimeMillis).map(EngineProblem::new).ifPresent(problems::add);
+            EngineClock.problem(session, System::currentTimeMillis)
+                    .map(EngineProblem::new)
+                    .ifPresent(problems::add);
             check(config, problems);
             if (marker.isPresent()) { // DDL that waits for the lost operator could block a listing of the tables
                 return new FoundEngine(kind, EngineContent.NOTHING, null, previous(session, dialect, marker.get()));
@@ -146,7 +145,8 @@ public final class ExternalEngine implements EngineProcess {
             session.connection().setNetworkTimeout(Runnable::run, (int) limit.toMillis() + ANSWER_MILLIS);
             return DigestReader.read(session, limit, progress);
         } catch (SQLException e) {
-            throw new EngineException("the engine at " + config.place() + " closed the connection: " + e.getMessage(), e);
+            throw new EngineException(
+                    "the engine at " + config.place() + " closed the connection: " + e.getMessage(), e);
         }
     }
 
@@ -188,7 +188,8 @@ public final class ExternalEngine implements EngineProcess {
             return session;
         } catch (EngineException | SQLException e) {
             throw new EngineException(
-                    "cannot log in to the engine at " + config.place() + " as " + config.entry().user() + ": "
+                    "cannot log in to the engine at " + config.place() + " as "
+                            + config.entry().user() + ": "
                             + RestartWatch.rootMessage(e)
                             + " (check ENGINE_HOST and ENGINE_PORT, and that DB_INIT_PASS is the current password)",
                     e);
@@ -234,7 +235,8 @@ public final class ExternalEngine implements EngineProcess {
                             + RestartWatch.rootMessage(e),
                     e);
         }
-        lease = new OwnerLease(config.place(), opened.dataSource(), dialect, config.owner().node());
+        lease = new OwnerLease(
+                config.place(), opened.dataSource(), dialect, config.owner().node());
         List<String> from = hosts;
         guard = new OperatorGuard(
                 config.place(),
@@ -279,8 +281,8 @@ public final class ExternalEngine implements EngineProcess {
         }
         EngineFamily found = familyOf(config, session);
         if (!found.name().equals(dialect.family().name())) {
-            throw new EngineException("the engine at " + config.place() + " is " + found.product()
-                    + " (expected: " + dialect.family().product() + ", as at the last start)");
+            throw new EngineException("the engine at " + config.place() + " is " + found.product() + " (expected: "
+                    + dialect.family().product() + ", as at the last start)");
         }
         EngineOwner owner = config.owner();
         Optional<OwnerMarker> marker = OwnerMarker.read(session);
@@ -318,7 +320,8 @@ public final class ExternalEngine implements EngineProcess {
 
     /** Existing data can only be kept as the start of a history that is still empty. */
     private ExistingData existing() {
-        boolean tooLate = config.existing() == ExistingData.KEEP && !committed.get().text().isEmpty();
+        boolean tooLate = config.existing() == ExistingData.KEEP
+                && !committed.get().text().isEmpty();
         return tooLate ? ExistingData.REFUSE : config.existing();
     }
 

@@ -49,7 +49,8 @@ public final class OperatorAccount {
             session.executeRaw(before + name(host) + between + Quoting.string(operator.password()) + after);
         } catch (SQLException e) {
             throw new EngineException(
-                    "cannot create the account " + name(host) + ": error " + e.getErrorCode() + " " + e.getMessage(), e);
+                    "cannot create the account " + name(host) + ": error " + e.getErrorCode() + " " + e.getMessage(),
+                    e);
         }
     }
 

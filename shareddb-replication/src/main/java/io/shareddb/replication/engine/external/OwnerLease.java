@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows other operators that the owner of an engine is running, and keeps the voters in the {@link OwnerMarker} current.
- * The lease is a named lock, which the engine releases when the connection closes or stays idle. Thread-safe.
+ * Shows other operators that the owner of an engine is running, and keeps the voters in the {@link OwnerMarker}
+ * current. The lease is a named lock, which the engine releases when the connection closes or stays idle. Thread-safe.
  */
 final class OwnerLease implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OwnerLease.class);

@@ -55,8 +55,9 @@ record OwnerMarker(String cluster, String node, List<String> voters) {
 
     /** Stores this marker. The session must not write to the binlog. */
     void write(AdminSession session) {
-        session.execute("CREATE TABLE IF NOT EXISTS " + TABLE + " (id INT PRIMARY KEY, cluster_id VARCHAR(200) NOT NULL,"
-                + " node_id VARCHAR(200) NOT NULL, voters TEXT NOT NULL) ENGINE=InnoDB");
+        session.execute(
+                "CREATE TABLE IF NOT EXISTS " + TABLE + " (id INT PRIMARY KEY, cluster_id VARCHAR(200) NOT NULL,"
+                        + " node_id VARCHAR(200) NOT NULL, voters TEXT NOT NULL) ENGINE=InnoDB");
         session.execute("REPLACE INTO " + TABLE + " VALUES (1, " + Quoting.string(cluster) + ", " + Quoting.string(node)
                 + ", " + Quoting.string(String.join(",", voters)) + ")");
     }

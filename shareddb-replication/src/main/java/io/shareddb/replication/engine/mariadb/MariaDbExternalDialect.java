@@ -1,26 +1,21 @@
 package io.shareddb.replication.engine.mariadb;
 
-import java.util.Comparator;
-
-import io.shareddb.replication.engine.EngineProgress;
-
-import java.util.stream.Stream;
-
-import java.util.Optional;
-
-import io.shareddb.replication.engine.external.EngineProblem;
-
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.EngineFamily;
+import io.shareddb.replication.engine.EngineProgress;
+import io.shareddb.replication.engine.external.EngineProblem;
 import io.shareddb.replication.engine.external.ExternalDialect;
 import io.shareddb.replication.engine.external.OperatorAccount;
 import io.shareddb.replication.engine.external.Variables;
 import io.shareddb.replication.engine.sql.AdminSession;
 import io.shareddb.replication.engine.sql.Sessions;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The steps of taking an external MariaDB. */
@@ -64,12 +59,14 @@ public final class MariaDbExternalDialect implements ExternalDialect {
                 .filter(gtid -> gtid.server() != ServerIds.FOLLOWER); // errant transactions are no progress
         return Stream.concat(applied.stream(), written.stream())
                 .max(Comparator.comparingLong(MariaDbGtid::server).thenComparingLong(MariaDbGtid::sequence))
-                .map(last -> new EngineProgress(last.text(), Map.of("server", last.server(), "sequence", last.sequence())))
+                .map(last ->
+                        new EngineProgress(last.text(), Map.of("server", last.server(), "sequence", last.sequence())))
                 .orElse(new EngineProgress("", Map.of()));
     }
 
     private static Optional<MariaDbGtid> lastGtid(AdminSession session, String variable) {
-        return MariaDbPosition.parse(session.value("SELECT @@GLOBAL." + variable)).last();
+        return MariaDbPosition.parse(session.value("SELECT @@GLOBAL." + variable))
+                .last();
     }
 
     @Override
@@ -90,7 +87,8 @@ public final class MariaDbExternalDialect implements ExternalDialect {
                     + session.value("SELECT CURRENT_USER()") + " WITH GRANT OPTION)"));
         }
         if (!session.value("SELECT VERSION()").matches("(10\\.([6-9]|[1-9]\\d)|1[1-9]|[2-9]\\d)\\..*")) {
-            problems.add(new EngineProblem("its version is " + session.value("SELECT VERSION()") + " (expected: 10.6 or newer)"));
+            problems.add(new EngineProblem(
+                    "its version is " + session.value("SELECT VERSION()") + " (expected: 10.6 or newer)"));
         }
         if (!variables.on("log_bin")) {
             // The default name of the binlog contains the host name, which changes when a container is recreated.
@@ -103,15 +101,18 @@ public final class MariaDbExternalDialect implements ExternalDialect {
             problems.add(new EngineProblem("it is part of a Galera cluster", "--wsrep-on=0"));
         }
         if (!variables.text("gtid_domain_id").equals("0")) {
-            problems.add(new EngineProblem("gtid_domain_id is " + variables.text("gtid_domain_id"), "--gtid-domain-id=0"));
+            problems.add(
+                    new EngineProblem("gtid_domain_id is " + variables.text("gtid_domain_id"), "--gtid-domain-id=0"));
         }
         // MariaDB logs a REVOKE ALL that fails with 1269 as a success.
         if (!Set.of("OFF", "1269").contains(variables.text("slave_skip_errors"))) {
-            problems.add(new EngineProblem("slave_skip_errors is " + variables.text("slave_skip_errors"), "--slave-skip-errors=1269"));
+            problems.add(new EngineProblem(
+                    "slave_skip_errors is " + variables.text("slave_skip_errors"), "--slave-skip-errors=1269"));
         }
         for (String filter : FILTERS) {
             if (!variables.text(filter).isEmpty()) {
-                problems.add(new EngineProblem(filter + " is " + variables.text(filter) + " (remove this replication filter)"));
+                problems.add(new EngineProblem(
+                        filter + " is " + variables.text(filter) + " (remove this replication filter)"));
             }
         }
         for (Map<String, @Nullable String> slave : session.rows("SHOW ALL SLAVES STATUS")) {

@@ -1,8 +1,7 @@
 package io.shareddb.replication.engine.mysql;
 
-import io.shareddb.replication.engine.external.EngineProblem;
-
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.engine.external.EngineProblem;
 import io.shareddb.replication.engine.sql.AdminSession;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +56,9 @@ final class EngineRequirements {
             throw new EngineException("the engine is '" + version + "' (expected: MySQL 8.0.26 or newer)");
         }
         List<String> problems = new ArrayList<>();
-        foreignKeyProblem(session).ifPresent(problem -> problems.add(problem.text() + " (start the engine with " + problem.option() + ")"));
+        foreignKeyProblem(session)
+                .ifPresent(
+                        problem -> problems.add(problem.text() + " (start the engine with " + problem.option() + ")"));
         if (!session.value("SELECT @@GLOBAL.log_bin").equals("1")) {
             problems.add("log_bin is OFF (start the engine without --skip-log-bin)");
         }

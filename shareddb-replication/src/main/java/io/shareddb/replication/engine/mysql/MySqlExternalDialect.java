@@ -1,13 +1,9 @@
 package io.shareddb.replication.engine.mysql;
 
-import io.shareddb.replication.engine.external.EngineProblem;
-
-import io.shareddb.replication.engine.EngineProgress;
-
-import java.util.HashMap;
-
 import io.shareddb.replication.engine.Credentials;
 import io.shareddb.replication.engine.EngineFamily;
+import io.shareddb.replication.engine.EngineProgress;
+import io.shareddb.replication.engine.external.EngineProblem;
 import io.shareddb.replication.engine.external.ExternalDialect;
 import io.shareddb.replication.engine.external.OperatorAccount;
 import io.shareddb.replication.engine.external.Variables;
@@ -16,6 +12,7 @@ import io.shareddb.replication.engine.sql.Quoting;
 import io.shareddb.replication.engine.sql.Sessions;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -90,17 +87,20 @@ public final class MySqlExternalDialect implements ExternalDialect {
                     + session.value("SELECT CURRENT_USER()") + " WITH GRANT OPTION)"));
         }
         if (!variables.on("log_bin")) {
-            problems.add(new EngineProblem("log_bin is OFF (remove --skip-log-bin and --disable-log-bin)", "--log-bin=binlog"));
+            problems.add(new EngineProblem(
+                    "log_bin is OFF (remove --skip-log-bin and --disable-log-bin)", "--log-bin=binlog"));
         }
         EngineRequirements.foreignKeyProblem(session).ifPresent(problems::add);
         if (variables.text("server_id").equals("0")) {
             problems.add(new EngineProblem("server_id is 0", "--server-id=1"));
         }
         if (!variables.text("replica_skip_errors").matches("OFF|")) {
-            problems.add(new EngineProblem("replica_skip_errors is " + variables.text("replica_skip_errors"), "--replica-skip-errors=OFF"));
+            problems.add(new EngineProblem(
+                    "replica_skip_errors is " + variables.text("replica_skip_errors"), "--replica-skip-errors=OFF"));
         }
         if (variables.text("replica_parallel_type").equals("DATABASE")) {
-            problems.add(new EngineProblem("replica_parallel_type is DATABASE", "--replica-parallel-type=LOGICAL_CLOCK"));
+            problems.add(
+                    new EngineProblem("replica_parallel_type is DATABASE", "--replica-parallel-type=LOGICAL_CLOCK"));
         }
         for (Map<String, @Nullable String> replica : session.rows("SHOW REPLICA STATUS")) {
             if (!AdminSession.text(replica, "channel_name").isEmpty()

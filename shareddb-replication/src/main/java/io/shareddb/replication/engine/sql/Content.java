@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** What an engine holds besides its own. Stateless. */
 public final class Content {
     /**
-     * The databases that are not the cluster's data, as a list for {@code IN}. {@code flux_backlog} is the statement log
-     * of Flux Shared DB, which stays on a migrated engine until an administrator drops it.
+     * The databases that are not the cluster's data, as a list for {@code IN}. {@code flux_backlog} is the statement
+     * log of Flux Shared DB, which stays on a migrated engine until an administrator drops it.
      */
     public static final String SYSTEM = "('mysql','sys','information_schema','performance_schema','flux_backlog')";
 

@@ -126,7 +126,8 @@ class ExternalEngineIT {
                 TestNode node = engine.assignTo(cluster.node(0)).start();
                 Poll.until(() -> "refused: " + node.status(), LONG, () -> node.reason()
                         .contains("cannot be used"));
-                assertThat(node.reason()).contains("log_bin is OFF", "under 'command:'): --log-bin=binlog", "[mysqld]: log-bin=binlog");
+                assertThat(node.reason())
+                        .contains("log_bin is OFF", "under 'command:'): --log-bin=binlog", "[mysqld]: log-bin=binlog");
                 try (Connection connection = engine.connect();
                         Statement statement = connection.createStatement()) {
                     for (String option :

@@ -1,46 +1,27 @@
 package io.shareddb.server.endtoend;
 
-import io.shareddb.replication.engine.EngineUnderTest;
-
-import io.shareddb.junit.internal.Engines;
-
-import java.sql.Statement;
-
-import io.shareddb.junit.internal.Poll;
-
-import java.sql.Connection;
-
-import org.junit.jupiter.api.io.TempDir;
-
-import java.nio.file.Path;
-
-import java.sql.SQLException;
-
-import java.util.zip.GZIPInputStream;
-
-import org.junit.jupiter.api.AfterEach;
-
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
-
-import java.time.Duration;
-
-import java.io.InputStream;
-
-import java.sql.DriverManager;
-
 import io.shareddb.junit.TestNode;
-
-import java.nio.charset.StandardCharsets;
-
-import java.io.ByteArrayInputStream;
-
+import io.shareddb.junit.internal.Engines;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.server.config.Setting;
-
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
-
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Migrates engines that Flux Shared DB has used: each holds the application's data and its own statement log. */
 class FluxMigrationIT {
@@ -82,7 +63,8 @@ class FluxMigrationIT {
             for (int i = 0; i < engines.size(); i++) {
                 assertThat(query(i, BACKLOG)).containsExactly("statement of engine " + i);
                 if (!EngineUnderTest.isMySql()) {
-                    DriverManager.getConnection(engines.get(i).url(), "healthcheck", "password" + i).close();
+                    DriverManager.getConnection(engines.get(i).url(), "healthcheck", "password" + i)
+                            .close();
                 }
             }
             BackupClient client = new BackupClient(first.uiPort());

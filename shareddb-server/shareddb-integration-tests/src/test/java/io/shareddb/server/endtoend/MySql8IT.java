@@ -1,19 +1,14 @@
 package io.shareddb.server.endtoend;
 
-import io.shareddb.replication.folder.Folders;
-
-import io.shareddb.junit.TestNode;
-
-import java.util.ArrayList;
-
-import io.shareddb.junit.internal.FreePorts;
-
 import io.shareddb.junit.TestCluster;
-
+import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.replication.engine.managed.EngineBinaries;
+import io.shareddb.replication.folder.Folders;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,8 +29,8 @@ class MySql8IT {
         List<ExternalServer> engines = new ArrayList<>();
         try (TestCluster cluster = TestCluster.builder().build()) {
             for (TestNode node : cluster.nodes()) {
-                ExternalServer engine =
-                        new ExternalServer(binaries, data, directory.resolve(node.name()), FreePorts.block(1), List.of());
+                ExternalServer engine = new ExternalServer(
+                        binaries, data, directory.resolve(node.name()), FreePorts.block(1), List.of());
                 engines.add(engine);
                 engine.assignTo(node);
                 engine.start();

@@ -1,56 +1,32 @@
 package io.shareddb.server.endtoend;
 
-import io.shareddb.junit.TestNode;
-
-import java.nio.file.Path;
-
-import java.util.stream.Collectors;
-
-import java.io.UncheckedIOException;
-
-import java.sql.SQLException;
-
-import org.junit.jupiter.api.BeforeAll;
-
-import java.util.TreeSet;
-
-import io.shareddb.replication.engine.EngineUnderTest;
-
-import java.sql.Statement;
-
-import java.util.Set;
-
-import java.sql.Connection;
-
-import org.junit.jupiter.api.io.TempDir;
-
-import io.shareddb.server.config.Setting;
-
-import io.shareddb.junit.internal.FreePorts;
-
-import java.util.List;
-
-import java.nio.file.Files;
-
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
-
-import org.junit.jupiter.api.AfterEach;
-
-import java.util.HashSet;
-
+import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
-
-import io.shareddb.replication.folder.Folders;
-
-import java.time.Duration;
-
+import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
-
+import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.replication.folder.Folders;
+import io.shareddb.server.config.Setting;
 import java.io.IOException;
-
-import static org.assertj.core.api.Assertions.assertThat;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Operators are recreated without their data directories, while their external engines keep running. */
 class RecreatedOperatorIT {
@@ -76,7 +52,8 @@ class RecreatedOperatorIT {
 
     @Test
     void clusterOfOneAdoptsItsEngineAgainAndSkipsTheInitialScripts(@TempDir Path scripts) throws Exception {
-        Files.writeString(scripts.resolve("shop.sql"), "CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY);");
+        Files.writeString(
+                scripts.resolve("shop.sql"), "CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY);");
         try (TestCluster cluster = TestCluster.builder()
                 .nodes(1)
                 .set(Setting.INIT_SQL_DIR, scripts.toString())
@@ -92,7 +69,8 @@ class RecreatedOperatorIT {
 
             try (Connection connection = node.connect("");
                     Statement statement = connection.createStatement()) {
-                assertThat(Engines.column(statement, "SELECT id FROM shop.t ORDER BY id")).containsExactly("1", "2");
+                assertThat(Engines.column(statement, "SELECT id FROM shop.t ORDER BY id"))
+                        .containsExactly("1", "2");
             }
         }
     }
@@ -117,7 +95,10 @@ class RecreatedOperatorIT {
                 TestNode lagging = cluster.follower();
                 delete(lagging);
                 writers.awaitAcknowledged(20, LONG);
-                cluster.nodes().stream().filter(node -> !node.equals(lagging)).toList().forEach(RecreatedOperatorIT::delete);
+                cluster.nodes().stream()
+                        .filter(node -> !node.equals(lagging))
+                        .toList()
+                        .forEach(RecreatedOperatorIT::delete);
                 cluster.nodes().forEach(node -> node.set(Setting.PEERS, peers(cluster)));
                 cluster.startNodes();
                 cluster.awaitReady();
