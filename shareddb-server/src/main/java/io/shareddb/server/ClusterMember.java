@@ -8,6 +8,7 @@ import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.membership.MembershipManager;
 import io.shareddb.cluster.peer.EngineSummary;
@@ -43,6 +44,7 @@ import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.folder.FileIdentity;
 import io.shareddb.replication.log.LogCorruptException;
+import io.shareddb.replication.log.LogState;
 import io.shareddb.replication.log.LogTimings;
 import io.shareddb.replication.log.NodeId;
 import io.shareddb.replication.log.RemovedException;
@@ -72,6 +74,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -420,7 +424,7 @@ final class ClusterMember implements AutoCloseable {
 
     private void keepMembers() {
         try {
-            keeper.tick();
+            keeper.tick(recordVoters());
             replacement.tick();
             if (storage.yields() || (storage.wasFull() && history.engineIsStuck())) {
                 leaveLeadership();
@@ -429,6 +433,31 @@ final class ClusterMember implements AutoCloseable {
         } catch (RuntimeException | IOException e) {
             logger.warn("cannot update the membership: {}", FailureText.of(e));
         }
+    }
+
+    /**
+     * Stores the present and future voters on an external engine. Operators that lose their data directories rely on
+     * this list to rule out a cluster that runs elsewhere, so a leader promotes only the nodes that its engine lists.
+     *
+     * @return the nodes that this node may promote
+     */
+    private Predicate<NodeId> recordVoters() {
+        if (!logRuns || engine().filter(process -> !process.managed()).isEmpty()) {
+            return node -> true;
+        }
+        LogState state = log.state();
+        List<String> ids = Stream.concat(state.members().all().stream(), state.committedMembers().all().stream())
+                .filter(id -> directory
+                        .member(id)
+                        .map(member -> member.kind() == NodeKind.FULL)
+                        .orElse(true))
+                .map(NodeId::value)
+                .distinct()
+                .sorted()
+                .toList();
+        boolean serving = role.view().readable() && state.members().has(own); // a reseed must not be disturbed
+        boolean recorded = serving && engine().orElseThrow().recordVoters(ids);
+        return node -> recorded && state.committedMembers().has(node);
     }
 
     /** What the node had before it came back under another id is of no use once it serves again. */

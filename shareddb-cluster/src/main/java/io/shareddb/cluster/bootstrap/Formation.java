@@ -11,11 +11,13 @@ import io.shareddb.cluster.peer.OperationClient;
 import io.shareddb.cluster.peer.PeerClient;
 import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.replication.engine.FoundEngine;
+import io.shareddb.replication.engine.PreviousOwner;
 import io.shareddb.replication.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -155,12 +157,12 @@ public final class Formation {
 
     /** Nothing agreed to yet: propose if it is on this node to do so. */
     private FormationStep begin(Map<NodeId, PeerReport> peers) {
-        List<Member> without = new ArrayList<>();
+        List<PeerReport> without = new ArrayList<>();
         for (PeerReport peer : peers.values()) {
             if (peer.agreed() != null
                     && peer.formed()
                     && peer.agreed().member(own.id()).isEmpty()) {
-                without.add(peer.member());
+                without.add(peer);
             }
         }
         if (!without.isEmpty()) {
@@ -220,7 +222,8 @@ public final class Formation {
                 newClusterId.get(),
                 config.clusterName(),
                 fresh,
-                choice.adopted().orElse(null)));
+                choice.adopted().orElse(null),
+                choice.replaces()));
         log.info("{} proposes to form {}", own.id(), plan.describe());
         return complete(plan, peers);
     }
@@ -244,17 +247,37 @@ public final class Formation {
     }
 
     /** Whatever the engine holds would be replaced: so it must hold nothing. */
-    private FormationStep join(List<Member> members) {
+    private FormationStep join(List<PeerReport> peers) {
+        List<Member> members = peers.stream().map(PeerReport::member).toList();
         Optional<FoundEngine> held = engine.found();
         if (held.isEmpty()) {
             return new FormationStep.Waiting(
                     "waiting for the examination of its engine, before it joins " + describe(members));
+        }
+        PreviousOwner previous = held.get().previous();
+        if (previous != null) {
+            return rejoin(previous, peers);
         }
         return held.get().content().nothing()
                 ? joining.join(members, true)
                 : new FormationStep.Refused("the cluster of " + describe(members) + " formed without this node, "
                         + own.describe() + ", whose engine holds data that would be lost if it joined"
                         + " (start it with an empty engine)");
+    }
+
+    /** Joins in place of the engine's previous owner, through the peers whose cluster may have the engine. */
+    private FormationStep rejoin(PreviousOwner previous, List<PeerReport> peers) {
+        List<Member> members = new ArrayList<>();
+        String problem = "";
+        for (PeerReport peer : peers) {
+            Optional<String> refusal =
+                    Reformation.joinProblem(own, previous, Objects.requireNonNull(peer.agreed()), config.adopt());
+            if (refusal.isEmpty()) {
+                members.add(peer.member());
+            }
+            problem = refusal.orElse(problem);
+        }
+        return members.isEmpty() ? new FormationStep.Waiting(problem) : joining.join(members, false);
     }
 
     private static boolean votes(PeerReport peer) {
