@@ -96,8 +96,8 @@ public final class AccessControl implements Authenticator {
                     new Problem(
                             403,
                             "csrf-token",
-                            "The request does not come from the page",
-                            "X-CSRF-Token: absent or wrong (expected: the value of the cookie " + CSRF_COOKIE + ")"));
+                            "Invalid CSRF token",
+                            "X-CSRF-Token: missing or wrong (expected: the value of the cookie " + CSRF_COOKIE + ")"));
             return nobody;
         }
         Caller.Login login = session.get().login();
@@ -149,7 +149,7 @@ public final class AccessControl implements Authenticator {
                     known.get().name(), known.get().granted(), client(exchange).getHostAddress(), null);
         }
         throw new ProblemException(new Problem(
-                401, "wrong-token", "This token is not known", "it was revoked, has expired, or belongs elsewhere"));
+                401, "wrong-token", "Unknown API token", "the API token was revoked, has expired, or belongs to another cluster"));
     }
 
     private static Caller.Login basic(String encoded) {
@@ -163,14 +163,14 @@ public final class AccessControl implements Authenticator {
             // told below
         }
         throw new ProblemException(
-                Problem.unauthorized("Authorization: Basic with something else (expected: user:password in base 64)"));
+                Problem.unauthorized("Authorization: malformed Basic credentials (expected: user:password in Base64)"));
     }
 
     @Override
     public String program(HttpServerExchange exchange) {
         if (!exchange.getRequestHeaders().contains(Headers.AUTHORIZATION)
                 && exchange.getRequestCookie(SESSION_COOKIE) != null) {
-            return "web console";
+            return "web UI";
         }
         String program = String.valueOf(exchange.getRequestHeaders().getFirst(Headers.USER_AGENT));
         return program.codePoints()
@@ -188,10 +188,10 @@ public final class AccessControl implements Authenticator {
             return known;
         }
         exchange.getResponseHeaders().add(Headers.WWW_AUTHENTICATE, "Bearer realm=\"Shared DB\"");
-        String remedy = "log in with a database account, or send a token";
+        String remedy = "log in with a database account, or send an API token";
         if (client(exchange).isLoopbackAddress()) {
             exchange.getResponseHeaders().add(Headers.WWW_AUTHENTICATE, local.challenge());
-            remedy += "; on this machine, the node's own user and root need neither: " + local.file() + " is theirs";
+            remedy += "; on this machine, the node's user and root can use the token in " + local.file();
         }
         return Authenticator.super.refusal(exchange, endpoint).withRemedy(remedy);
     }

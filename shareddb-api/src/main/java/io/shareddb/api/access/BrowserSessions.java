@@ -48,7 +48,7 @@ final class BrowserSessions {
                     .withoutPadding()
                     .encodeToString(sealer.seal(ClusterJson.mapper().writeValueAsBytes(session), ABOUT));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a session cannot be written as JSON", e);
+            throw new IllegalStateException("cannot serialize the login as JSON", e);
         }
     }
 

@@ -39,9 +39,9 @@ public final class IdempotencyKeys {
     private static final Problem UNKNOWN = new Problem(
             409,
             "outcome-unknown",
-            "This request was begun before",
-            "it still runs, or it ended without a response that could be kept",
-            "Ask again later. If this answer stays, look whether the change is there before you use a new key.");
+            "The outcome of this request is unknown",
+            "an earlier request with this key is still running, or its response could not be stored",
+            "Retry later. If the error persists, check whether the change was applied before you" + " use a new key.");
 
     private final ClusterTables tables;
     private final Sealer sealer;
@@ -124,7 +124,7 @@ public final class IdempotencyKeys {
                 tables.write(connection -> ClusterTables.update(
                         connection, "UPDATE shareddb.requests SET sealed = ? WHERE id = ?", attempt, id));
             } catch (ProblemException e) {
-                log.info("a response is not kept for its idempotency key: {}", e.getMessage());
+                log.info("cannot store the response for an idempotency key: {}", e.getMessage());
             }
         }
         return response;

@@ -70,7 +70,7 @@ public final class LoginEndpoints implements EndpointGroup {
     private Response login(Request request) throws UnknownHostException {
         Caller.Login login = request.body(Caller.Login.class);
         if (login.user() == null || login.password() == null) {
-            throw new ProblemException(Problem.badRequest("the body lacks user or password"));
+            throw new ProblemException(Problem.badRequest("the request body must contain user and password"));
         }
         InetAddress client = InetAddress.getByName(request.caller().address());
         Scope scope = access.logins().checkNow(login, client);
@@ -117,7 +117,7 @@ public final class LoginEndpoints implements EndpointGroup {
         nodes.send(node, new ForwardedRequest("DELETE", PATH, which, caller, new byte[0]))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
-                        log.info("{} does not know yet that {} has logged out: {}", node, session, failure.toString());
+                        log.info("cannot notify {} of the logout of {}: {}", node, session, failure.toString());
                     }
                 });
     }

@@ -110,7 +110,7 @@ final class Logins {
             return scope;
         } finally {
             underWay.remove(key);
-            own.completeExceptionally(new IllegalStateException("the check failed"));
+            own.completeExceptionally(new IllegalStateException("the login check failed"));
         }
     }
 
@@ -126,8 +126,8 @@ final class Logins {
             throw new ProblemException(new Problem(
                     429,
                     "too-many-logins",
-                    "Too many logins at a time",
-                    AT_A_TIME + " others are being checked",
+                    "Too many concurrent logins",
+                    AT_A_TIME + " other logins are being verified",
                     "try again in a few seconds"));
         }
         try {

@@ -62,7 +62,7 @@ final class Logouts {
             expiryById.putAll(tables.readLocally(Map.of(), Logouts::all));
 
         } catch (ProblemException e) { // the pages are needed most while the database is in trouble
-            log.debug("logouts cannot be read now: {}", e.getMessage());
+            log.debug("cannot read the list of logouts: {}", e.getMessage());
         }
         loaded = true;
         expiryById.values().removeIf(expires -> expires < clock.millis());

@@ -43,7 +43,7 @@ public final class TokenEndpoints implements EndpointGroup {
     private Response revoke(Request request) {
         String id = request.path("token");
         if (request.dryRun()) {
-            return Preview.allowing("The token " + tokens.require(id).name() + " stops working.");
+            return Preview.allowing("The API token " + tokens.require(id).name() + " will be revoked.");
         }
         tokens.revoke(id);
         return Response.nothing();
@@ -69,7 +69,7 @@ public final class TokenEndpoints implements EndpointGroup {
                     Problem.badRequest("days: " + days.asText() + " (expected: 1 to " + MAX_DAYS + ", or null)"));
         }
         if (request.dryRun()) {
-            return Preview.allowing("The token " + name + " is created with the scope " + wanted + ".");
+            return Preview.allowing("The API token " + name + " will be created with the scope " + wanted + ".");
         }
         ApiTokens.Created created = tokens.add(
                 name,

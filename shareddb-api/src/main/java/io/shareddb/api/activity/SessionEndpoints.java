@@ -84,15 +84,14 @@ public final class SessionEndpoints implements EndpointGroup {
                 .findFirst()
                 .orElseThrow(() -> new ProblemException(noSuchSession(id)));
         Preview.Builder checks = new Preview.Builder()
-                .ok((queryOnly ? "The statement of session " : "Session ") + id + " of " + session.user()
-                        + " is ended.");
+                .ok((queryOnly ? "The statement of session " : "Session ") + id + " of " + session.user() + " will be killed.");
         if (!queryOnly && session.transaction() != null) {
-            checks.warn("Its open transaction is rolled back.");
+            checks.warn("The session's open transaction will be rolled back.");
         }
         if (!caller.scope().includes(Scope.OPERATE) && caller.login() == null) {
-            checks.error("This token may not end sessions.");
+            checks.error("This API token is not allowed to kill sessions.");
         } else if (!caller.scope().includes(Scope.OPERATE) && !caller.name().equals(session.user())) {
-            checks.warn("It belongs to another account, so you need the privilege that KILL needs.");
+            checks.warn("The session belongs to another account, so you need the same privilege as for KILL.");
         }
         return Response.json(checks.build());
     }
@@ -130,8 +129,7 @@ public final class SessionEndpoints implements EndpointGroup {
                 .toList();
         return missing.isEmpty()
                 ? noSuchSession(id)
-                : Problem.unavailable("session " + id + " may be on a node that does not answer: "
-                        + String.join(", ", missing) + "; no other has it");
+                : Problem.unavailable("session " + id + " was not found, but it may be on an unreachable node: " + String.join(", ", missing));
     }
 
     private Response endHere(Request request, boolean queryOnly) {
@@ -143,7 +141,7 @@ public final class SessionEndpoints implements EndpointGroup {
     }
 
     private static Problem noSuchSession(long id) {
-        return new Problem(404, "no-such-session", "There is no session " + id, "it may have ended: list them again");
+        return new Problem(404, "no-such-session", "Session " + id + " does not exist", "the client may have disconnected");
     }
 
     private static long id(Request request) {

@@ -84,7 +84,7 @@ public record StatementList(List<StatementView> items, List<String> missing) {
                 changed / runs,
                 leader / runs,
                 fullScans / runs,
-                scans ? "The engine finds no index for it and reads whole tables." : null,
+                scans ? "The engine uses no index for this statement and scans entire tables." : null,
                 Arrays.stream(trend).boxed().toList());
     }
 

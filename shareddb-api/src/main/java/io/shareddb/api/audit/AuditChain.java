@@ -60,10 +60,10 @@ public final class AuditChain {
         long next = number(entry);
         if (next != number + 1) {
             problem = next < 0
-                    ? "what follows entry " + number + " is no entry"
+                    ? "the line after entry " + number + " is not a valid entry"
                     : "entry " + (number + 1) + " is missing: entry " + next + " follows entry " + number;
         } else if (!hash(last, entry).equals(hash)) {
-            problem = "entry " + next + " was altered, or one before it was replaced";
+            problem = "entry " + next + " was altered, or an earlier entry was replaced";
         } else {
             last = hash;
             number = next;

@@ -86,8 +86,8 @@ public final class AuditEndpoints implements EndpointGroup {
                     409,
                     "audit-altered",
                     "The audit log was tampered with",
-                    problem + "; the " + now.result().entries() + " entries before are as they were written",
-                    "compare it with an export, and with the nodes' logs, which hold every entry as well"));
+                    problem + "; the " + now.result().entries() + " preceding entries are intact",
+                    "compare the audit log with an export and with the nodes' log files, which also" + " contain every entry"));
         }
         return Response.json(Map.of(
                 "entries", now.result().entries(),

@@ -74,7 +74,7 @@ public final class AuditLog {
         try {
             return ClusterJson.mapper().writeValueAsString(entry);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("an entry cannot be written as JSON", e);
+            throw new IllegalStateException("cannot serialize an audit entry as JSON", e);
         }
     }
 
@@ -172,7 +172,7 @@ public final class AuditLog {
         if (beyond
                 || (head.number() > 0
                         && (!isSealed(head) || !chain.result().hash().equals(head.hash())))) {
-            return wrong(chain, "the log as a whole was replaced: its last hash is none that a node has written");
+            return wrong(chain, "the entire audit log was replaced: its last hash was not written by a node");
         }
         return chain.result();
     }

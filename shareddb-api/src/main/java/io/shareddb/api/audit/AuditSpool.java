@@ -44,7 +44,7 @@ final class AuditSpool {
         try {
             entries.add(ClusterJson.mapper().readValue(line, AuditEntry.class));
         } catch (JsonProcessingException e) {
-            log.warn("{} has an incomplete entry, which is skipped", file);
+            log.warn("skipping an incomplete audit entry in {}", file);
         }
     }
 
@@ -58,7 +58,7 @@ final class AuditSpool {
         try {
             write(file, List.of(entry), StandardOpenOption.APPEND);
         } catch (IOException e) {
-            log.warn("an audit entry waits in memory alone: {}", e.toString());
+            log.warn("cannot save a pending audit entry to disk, keeping it in memory: {}", e.toString());
         }
         notifyAll();
         return true;

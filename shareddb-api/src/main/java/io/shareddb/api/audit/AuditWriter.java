@@ -50,7 +50,7 @@ public final class AuditWriter implements AutoCloseable {
                 entry.request(),
                 entry.result());
         if (!spool.add(entry)) {
-            log.error("the audit log lacks an entry, which stands above: too many wait already");
+            log.error("the preceding audit entry was dropped from the audit log: too many entries are pending");
         }
     }
 
@@ -81,7 +81,7 @@ public final class AuditWriter implements AutoCloseable {
                 spool.remove(next.size());
             }
         } catch (InterruptedException e) {
-            log.debug("audit entries that wait are written after the next start");
+            log.debug("pending audit entries will be written after the next start");
         }
     }
 
@@ -91,9 +91,9 @@ public final class AuditWriter implements AutoCloseable {
                 audit.append(entries);
                 return;
             } catch (ProblemException e) {
-                log.debug("{} audit entries wait: {}", entries.size(), e.getMessage());
+                log.debug("{} audit entries are pending: {}", entries.size(), e.getMessage());
             } catch (RuntimeException e) {
-                log.warn("{} audit entries wait", entries.size(), e);
+                log.warn("{} audit entries are pending", entries.size(), e);
             }
             TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);
         }

@@ -129,7 +129,7 @@ final class BackupEndpoints implements EndpointGroup {
         ObjectNode body = (ObjectNode) request.json();
         Backup.Kind kind = body.path("scheduled").asBoolean() ? Backup.Kind.scheduled : Backup.Kind.manual;
         if (kind == Backup.Kind.scheduled && !request.caller().scope().includes(Scope.ADMIN)) {
-            throw new ProblemException(Problem.forbidden("a scheduled backup displaces older ones (needed: admin)"));
+            throw new ProblemException(Problem.forbidden("a scheduled backup deletes older backups, so it requires the scope admin"));
         }
         Backups.Order order = new Backups.Order(
                 name(body.path("name").asText(""), kind.name()),
@@ -137,7 +137,7 @@ final class BackupEndpoints implements EndpointGroup {
                 request.caller().name());
         NodeView node = donor(body.path("node").asText(""));
         if (request.dryRun()) {
-            return Preview.allowing(node.name() + " makes and keeps the backup. Writes go on.");
+            return Preview.allowing(node.name() + " will create and store the backup. Writes continue.");
         }
         NodeId id = new NodeId(node.memberId());
         Request canonical = request.withBody(JsonResponses.json(
@@ -166,8 +166,8 @@ final class BackupEndpoints implements EndpointGroup {
                                 node -> node.disk() == null ? 0 : node.disk().freeBytes()))
                 .orElseThrow(() -> new ProblemException(Problem.conflict(
                         wanted.isEmpty()
-                                ? "no node has an engine that is ready"
-                                : wanted + " is not a node whose engine is ready")));
+                                ? "no node has a ready engine"
+                                : wanted + " is not a node with a ready engine")));
     }
 
     private Response forward(NodeId node, String path, Request request, byte[] body) {
@@ -191,7 +191,7 @@ final class BackupEndpoints implements EndpointGroup {
         var unused = host.scratchProgram(); // refuses before the file is sent
         if (request.dryRun()) {
             request.body().transferTo(OutputStream.nullOutputStream()); // or the client may miss the answer
-            return Preview.allowing("The file is stored and checked. Nothing is restored.");
+            return Preview.allowing("The file will be stored and verified, but not restored.");
         }
         StoredBackup received =
                 Job.run(host, Optional.empty(), job -> backups.receive(order, database, request.body(), job));
@@ -204,7 +204,7 @@ final class BackupEndpoints implements EndpointGroup {
                 return repeated.get();
             }
             return operations.start(
-                    canonical, "upload", "Check " + order.name(), null, Job.task(host, job -> backups.accept(
+                    canonical, "upload", "Verify " + order.name(), null, Job.task(host, job -> backups.accept(
                                     received, job)
                             .view()));
         } catch (ProblemException refused) {
@@ -215,7 +215,7 @@ final class BackupEndpoints implements EndpointGroup {
 
     private static String name(String given, String otherwise) {
         if (!NAME.matcher(given).matches()) {
-            throw new ProblemException(Problem.badRequest("a name has at most 100 characters, all of them printable"));
+            throw new ProblemException(Problem.badRequest("the name must have at most 100 printable characters"));
         }
         return given.isBlank() ? otherwise : given;
     }
@@ -237,7 +237,7 @@ final class BackupEndpoints implements EndpointGroup {
                         .toList()
                 : List.of(catalog.find(id));
         if (request.dryRun()) {
-            return Preview.allowing("The backup is erased from every place that has it.");
+            return Preview.allowing("The backup will be deleted from all locations.");
         }
         for (StoredBackup stored : found) {
             stored.delete();
@@ -274,7 +274,7 @@ final class BackupEndpoints implements EndpointGroup {
         }
         var unused = host.scratchProgram();
         if (request.dryRun()) {
-            return Preview.allowing("The backup is loaded into a scratch engine. The cluster does not change.");
+            return Preview.allowing("The backup will be loaded into a scratch engine. The cluster's data does not change.");
         }
         return operations.start(
                 request, "verify", "Verify " + stored.backup().name(), null, Job.task(host, job -> backups.verify(

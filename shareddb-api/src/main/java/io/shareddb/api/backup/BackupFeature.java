@@ -74,7 +74,7 @@ public final class BackupFeature implements AutoCloseable {
         endpoints = List.of(files, new RestoreEndpoints(timeline, restores, branches, operations));
         BackupScheduler scheduler = new BackupScheduler(timeline, files);
         RepeatedTask.schedule(threads, TICK, "complete a restore", restores::recover);
-        RepeatedTask.schedule(threads, TICK, "keep the schedule of backups", () -> {
+        RepeatedTask.schedule(threads, TICK, "run the backup schedule", () -> {
             branches.deleteExpired(Instant.now());
             cache.dropExpired();
             scheduler.tick(Instant.now());
@@ -86,7 +86,7 @@ public final class BackupFeature implements AutoCloseable {
             ScratchEngine.deleteLeftovers(scratch);
             directory.deleteUnfinished();
         } catch (IOException | EngineException e) {
-            log.warn("cannot delete what unfinished backups and restores have left: {}", e.toString());
+            log.warn("cannot delete the files of unfinished backups and restores: {}", e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -100,7 +100,7 @@ public final class BackupFeature implements AutoCloseable {
     public SqlConnections at(String when) {
         return (caller, options) -> {
             if (!caller.scope().includes(Scope.ADMIN)) {
-                throw new ProblemException(Problem.forbidden("a query of the past needs the scope admin"));
+                throw new ProblemException(Problem.forbidden("a point-in-time query requires the scope admin"));
             }
             RestorePoint point = await(job -> timeline.at(when));
             String seq = String.valueOf(point.seq().orElse(0));
@@ -133,7 +133,7 @@ public final class BackupFeature implements AutoCloseable {
             return Job.run(host, Optional.empty(), work);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.unavailable("this node stops"));
+            throw new ProblemException(Problem.unavailable("this node is shutting down"));
         }
     }
 

@@ -67,8 +67,7 @@ final class Backups {
                     "info",
                     null,
                     "Backup " + order.name() + " was created",
-                    stored.backup().id() + " holds transaction "
-                            + stored.backup().seq() + ".");
+                    stored.backup().id() + " contains the data as of transaction " + stored.backup().seq() + ".");
             return stored;
         } catch (IOException | EngineException | ProblemException e) {
             monitor.happened(
@@ -88,7 +87,7 @@ final class Backups {
             Engine administered = engine.family().administer(engine.access());
             EnginePosition committed = host.archive().committed().position();
             while (!host.leads() && !holds(administered, committed)) {
-                workspace.report("waits until the engine has caught up");
+                workspace.report("Waiting for the engine to catch up");
             }
             DumpWriter.Result dump = DumpWriter.dump(engine, () -> file.begin(true, true), workspace, job::percent);
             EngineInfo info = administered.info();
@@ -120,7 +119,7 @@ final class Backups {
                 throw new DumpException("the file is empty");
             }
             for (; chunk.length > 0; chunk = in.readNBytes(COPY_BYTES)) {
-                job.report("receives the file", catalog.directory().directory());
+                job.report("Receiving the file", catalog.directory().directory());
                 out.write(chunk);
             }
             return local(file.finish(
@@ -165,7 +164,7 @@ final class Backups {
             bucket.add(stored.manifest(), catalog.directory().file(stored.backup()), job.workspace());
         } catch (IOException e) {
             throw new IOException(
-                    stored.backup().id() + " is kept on " + stored.backup().node() + " only: " + e.getMessage(), e);
+                    stored.backup().id() + " is stored only on " + stored.backup().node() + ": " + e.getMessage(), e);
         }
         return new StoredBackup(stored.backup(), List.of(catalog.directory(), bucket));
     }

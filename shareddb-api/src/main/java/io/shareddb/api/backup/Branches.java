@@ -45,14 +45,14 @@ final class Branches {
     /** Blocks, and returns its id. */
     String create(RestorePoint point, Duration life, Job job) throws IOException, InterruptedException {
         if (!free.tryAcquire()) {
-            throw new IOException(node + " has " + MAX_BRANCHES + " branches already; delete one");
+            throw new IOException(node + " already has " + MAX_BRANCHES + " branches; delete one first");
         }
         PastState state = null;
         try {
             state = states.build(point, job);
             Credentials account = state.engine().addAccount("branch", "ALL");
             state.engine().execute("DROP DATABASE IF EXISTS " + ClusterTables.DATABASE);
-            job.commit("opens the branch");
+            job.commit("Opening the branch");
             EngineAccess access = state.engine().access();
             String id = "branch-" + UUID.randomUUID().toString().substring(0, 6);
             running.add(new Running(

@@ -81,8 +81,7 @@ final class Job {
         checkCancelled();
         long free = directory.toFile().getUsableSpace();
         if (free < host.reserveBytes()) {
-            throw new IOException("the disk of " + directory + " has " + free / 1_000_000
-                    + " MB left (expected: at least " + host.reserveBytes() / 1_000_000 + " MB, twice DISK_REFUSE)");
+            throw new IOException("the disk of " + directory + " has " + free / 1_000_000 + " MB free (expected: at least " + host.reserveBytes() / 1_000_000 + " MB, twice DISK_REFUSE)");
         }
         if (progress.isPresent() && System.nanoTime() - nextNanos >= 0) {
             nextNanos = System.nanoTime() + TELL_NANOS;
@@ -107,7 +106,7 @@ final class Job {
 
     private void checkCancelled() throws InterruptedIOException {
         if (owner.isInterrupted()) {
-            throw new InterruptedIOException("it was cancelled");
+            throw new InterruptedIOException("the operation was cancelled");
         }
     }
 }

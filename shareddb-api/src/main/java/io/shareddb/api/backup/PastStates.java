@@ -50,20 +50,20 @@ final class PastStates implements AutoCloseable {
             return buildOnce(point, job);
         } catch (DumpException e) {
             RestorePoint other = timeline.withOlderBase(point).orElseThrow(() -> e);
-            log.warn("{} is built without a backup that cannot be loaded: {}", point.label(), e.getMessage());
+            log.warn("skipping a backup that cannot be loaded for {}: {}", point.label(), e.getMessage());
             return build(other, job);
         }
     }
 
     private PastState buildOnce(RestorePoint point, Job job) throws IOException, InterruptedException {
         if (!point.canBeBuilt()) {
-            throw Timeline.notCovered("no backup was found from which the log leads to " + point.label());
+            throw Timeline.notCovered("no backup and transaction history cover " + point.label());
         }
-        job.workspace().report("starts a scratch engine");
+        job.workspace().report("Starting a scratch engine");
         ScratchEngine engine = start();
         try {
             if (closed) {
-                throw new InterruptedIOException("this node stops");
+                throw new InterruptedIOException("this node is shutting down");
             }
             PastState state = point.base().isPresent()
                     ? load(point.base().get(), engine, job)
@@ -102,7 +102,7 @@ final class PastStates implements AutoCloseable {
             throw new DumpException((own ? backup.file() : backup.name()) + ": " + e.getMessage(), e);
         }
         if (!HexFormat.of().formatHex(digest.digest()).equals(backup.sha256())) {
-            throw new DumpException(backup.file() + " is not the file that its manifest describes");
+            throw new DumpException(backup.file() + " does not match its manifest");
         }
         List<TableChecksum> tables = engine.checksums(job.workspace());
         Map<List<String>, TableChecksum> found = tables.stream()
@@ -120,7 +120,7 @@ final class PastStates implements AutoCloseable {
     private ScratchEngine start() throws IOException, InterruptedException {
         ScratchEngine.Program program = host.scratchProgram();
         if (!free.tryAcquire()) {
-            throw new IOException("this node runs " + MAX_ENGINES + " scratch engines already; end a branch, or wait");
+            throw new IOException("this node already runs " + MAX_ENGINES + " scratch engines; delete a branch or retry later");
         }
         try {
             ScratchEngine engine = ScratchEngine.start(program, host.scratchDirectory());

@@ -53,7 +53,7 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
     private Response rollBack(Request request) throws InterruptedException {
         JsonNode body = request.json();
         if (body.hasNonNull("toSeq") == body.hasNonNull("toTime")) {
-            throw new ProblemException(Problem.badRequest("the body needs either toSeq or toTime"));
+            throw new ProblemException(Problem.badRequest("the request body must contain either toSeq or toTime"));
         }
         RestorePoint point = body.hasNonNull("toSeq")
                 ? timeline.atSeq(body.path("toSeq").asText())
@@ -129,7 +129,7 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
         RestorePoint point = body.hasNonNull("at") ? timeline.at(body.path("at").asText()) : timeline.now();
         var unused = timeline.host().scratchProgram();
         if (request.dryRun()) {
-            return Preview.allowing("A scratch engine gets the state of " + point.label() + ".");
+            return Preview.allowing("A scratch engine will be loaded with the state of " + point.label() + ".");
         }
         return operations
                 .repeated(request, "branch", null)
@@ -147,10 +147,10 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
         String id = request.path("id");
         if (branches.list().stream().noneMatch(branch -> branch.id().equals(id))) {
             throw new ProblemException(new Problem(
-                    404, "no-such-branch", "There is no branch " + id, "it has ended, or it is on another node"));
+                    404, "no-such-branch", "Branch " + id + " does not exist", "the branch has expired or is on another node"));
         }
         if (request.dryRun()) {
-            return Preview.allowing("The branch ends, and its data is deleted.");
+            return Preview.allowing("The branch and its data will be deleted.");
         }
         branches.delete(id);
         return Response.nothing();

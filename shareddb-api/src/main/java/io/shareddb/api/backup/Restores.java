@@ -82,7 +82,7 @@ final class Restores {
             return keep(
                     point,
                     quick.get(),
-                    new Preview.Builder().ok("Only rows have changed, so the log is enough."),
+                    new Preview.Builder().ok("Only rows have changed, so the restore needs no backup."),
                     begun);
         }
         try (PastStateCache.Lease lease = cache.lease(point, job)) {
@@ -114,7 +114,7 @@ final class Restores {
         } catch (NotInvertibleException e) {
             if (!point.canBeBuilt()) {
                 throw Timeline.notCovered(
-                        "no backup leads to " + point.label() + ", and the log alone is not enough: " + e.getMessage());
+                        "no backup covers " + point.label() + ", and the transaction history alone is not sufficient: " + e.getMessage());
             }
             log.info("{} needs a scratch engine: {}", point.label(), e.getMessage());
             return Optional.empty();
@@ -155,28 +155,27 @@ final class Restores {
     private Preview checks(RestorePreview changes, Preview.Builder checks) throws InterruptedException {
         changes.checks().obstacles().forEach(checks::error);
         if (Math.max(changes.tables().size(), changes.definitions().size()) > MAX_LISTED) {
-            checks.warn(changes.tables().size() + " tables and "
-                    + changes.definitions().size() + " definitions change. The first " + MAX_LISTED + " are listed.");
+            checks.warn(changes.tables().size() + " tables and " + changes.definitions().size() + " definitions will change. The first " + MAX_LISTED + " are listed.");
         }
         changes.checks().warnings().forEach(checks::warn);
 
         if (changes.tables().isEmpty() && changes.definitions().isEmpty()) {
-            checks.ok("Nothing differs.");
+            checks.ok("The data already has this state.");
         } else if (changes.onlyRows()) {
-            checks.ok("The restore is one transaction. Clients that use its tables wait for it.");
+            checks.ok("The restore runs as one transaction. Clients that use the affected tables wait until" + " it commits.");
         } else {
-            checks.warn("Writes of clients fail with error 1290 while the restore is applied.");
+            checks.warn("Client writes fail with error 1290 while the restore is applied.");
         }
         return checks.ok(
                         canBeUndone()
-                                ? "Nothing is erased: the restore is a new step of the history, and can be rolled back."
-                                : "A backup is made first, so that the restore can be rolled back.")
+                                ? "The restore is added to the transaction history, so you can undo it."
+                                : "The cluster creates a backup first, so you can undo the restore.")
                 .build();
     }
 
     Restored apply(RestorePoint point, List<String> only, String by, Job job) throws IOException, InterruptedException {
         if (!restoring.tryLock()) {
-            throw new IOException("another restore is under way");
+            throw new IOException("another restore is in progress");
         }
         try {
             recover();
@@ -191,7 +190,7 @@ final class Restores {
                             "warn",
                             null,
                             by + " restored " + point.label(),
-                            "A rollback to " + result.undoSeq() + " undoes it.");
+                            "To undo it, restore to transaction " + result.undoSeq() + ".");
             return new Restored(
                     String.valueOf(result.seq()),
                     String.valueOf(result.undoSeq()),
@@ -224,7 +223,7 @@ final class Restores {
                                 failures.isEmpty() ? "warn" : "error",
                                 null,
                                 "An interrupted restore was completed or undone",
-                                failures.isEmpty() ? "A new preview tells which." : String.join("; ", failures));
+                                failures.isEmpty() ? "Run the restore as a dry run to see the current state." : String.join("; ", failures));
             } finally {
                 restoring.unlock();
             }

@@ -60,14 +60,14 @@ record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) 
         try {
             time = OffsetDateTime.parse(text).toInstant();
         } catch (DateTimeParseException e) {
-            throw new ProblemException(Problem.badRequest("time: " + text + " (expected: as in 2026-12-01T10:00Z)"));
+            throw new ProblemException(Problem.badRequest("time: " + text + " (expected: a time such as 2026-12-01T10:00Z)"));
         }
         if (time.isAfter(Instant.now()) || time.isBefore(Instant.EPOCH)) {
-            throw new ProblemException(Problem.badRequest("time: " + text + " (expected: one of the past)"));
+            throw new ProblemException(Problem.badRequest("time: " + text + " (expected: a time in the past)"));
         }
         long seq = read(() -> history().firstSince(time.toEpochMilli() + 1) - 1);
         if (seq < host.archive().firstSeq()) {
-            throw notCovered("the log begins after " + text);
+            throw notCovered("the transaction history starts after " + text);
         }
         return atSeq(seq);
     }
@@ -116,8 +116,7 @@ record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) 
             return new RestorePoint(Optional.empty(), Optional.empty(), OptionalLong.of(seq), timeOf(seq));
         }
         throw notCovered(
-                ("the log begins at transaction " + host.archive().firstSeq() + ", and no backup between there and "
-                                + seq + " was found. " + String.join(" ", listing.warnings()))
+                ("the transaction history starts at transaction " + host.archive().firstSeq() + ", and no backup exists between that transaction and " + seq + ". " + String.join(" ", listing.warnings()))
                         .strip());
     }
 
@@ -145,7 +144,7 @@ record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) 
     long seqAt(EnginePosition position) throws InterruptedException {
         Resolution place = read(() -> host.archive().resolve(position));
         if (place.diverged() || place.dropped()) {
-            throw new EngineException("the engine's position " + position.text() + " is not in the log");
+            throw new EngineException("the engine's position " + position.text() + " is not in the transaction history");
         }
         return place.nextSeq() - 1;
     }
@@ -195,7 +194,7 @@ record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) 
         return new ProblemException(new Problem(
                 409,
                 "not-covered",
-                "That state cannot be rebuilt",
+                "The requested state cannot be restored",
                 detail,
                 "shareddb backup list shows how far back the database can be restored."));
     }
@@ -207,7 +206,7 @@ record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) 
         try {
             return answer.get();
         } catch (ExecutionException e) {
-            throw new ProblemException(Problem.unavailable("cannot read the log: " + e.getMessage()));
+            throw new ProblemException(Problem.unavailable("cannot read the transaction history: " + e.getMessage()));
         }
     }
 }

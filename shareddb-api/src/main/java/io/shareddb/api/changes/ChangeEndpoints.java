@@ -69,7 +69,7 @@ public final class ChangeEndpoints implements EndpointGroup {
         Selection selection = select(request, request.query("follow").isPresent() ? request.flag("follow") : events);
         return new Response.Streamed(events ? EVENTS : LINES, Map.of("X-Accel-Buffering", "no"), out -> {
             if (!readers.tryAcquire()) {
-                throw new ProblemException(Problem.busy(MAX_READERS + " clients read changes from this node already"));
+                throw new ProblemException(Problem.busy(MAX_READERS + " clients are already reading the change stream from this node"));
             }
             try {
                 stream(selection, new ChangeWriter(out, events));
@@ -87,7 +87,7 @@ public final class ChangeEndpoints implements EndpointGroup {
         LogArchive log = archive.get()
                 .filter(any -> !cutOff.getAsBoolean())
                 .orElseThrow(
-                        () -> new ProblemException(Problem.unavailable("this node knows no leader; ask another one")));
+                        () -> new ProblemException(Problem.unavailable("this node has no leader; try another node")));
         long from = seq(request, Request.LAST_EVENT_ID, 0)
                 .map(last -> last + 1)
                 .or(() -> seq(request, "from", 1))
@@ -97,17 +97,17 @@ public final class ChangeEndpoints implements EndpointGroup {
             throw new ProblemException(new Problem(
                     410,
                     "history-dropped",
-                    "Transaction " + from + " is no longer kept",
-                    "the log of this node begins with " + log.firstSeq(),
+                    "Transaction " + from + " is no longer retained",
+                    "the transaction history of this node starts at " + log.firstSeq(),
                     "Try another node, or start from a new copy of the data."));
         }
         if (!ArchiveTail.await(log, from - 1, CATCH_UP)) {
             throw new ProblemException(new Problem(
                     409,
                     "ahead-of-history",
-                    "This node has no transaction " + (from - 1),
-                    "its log ends with " + log.committed().seq(),
-                    "Try again, or on another node."));
+                    "This node does not have transaction " + (from - 1) + " yet",
+                    "the transaction history of this node ends at " + log.committed().seq(),
+                    "Retry, or try another node."));
         }
         return new Selection(
                 log, from, follow ? to : Math.min(to, log.committed().seq()), tables);
@@ -143,7 +143,7 @@ public final class ChangeEndpoints implements EndpointGroup {
                     writer.commit(decoder.decode(next, selection.tables(), writer));
                     seq = next.seq();
                 } else if (cutOff.getAsBoolean()) {
-                    throw new IOException("this node knows no leader");
+                    throw new IOException("this node has no leader");
                 }
                 if (System.nanoTime() - reportedNanos >= HEARTBEAT.toNanos()) {
                     writer.progress("position", seq);

@@ -81,7 +81,7 @@ public final class CheckEndpoints implements EndpointGroup {
         return Response.json(reports.stream()
                 .max(Comparator.comparing(report -> Instant.parse(report.endedAt())))
                 .orElseThrow(() -> new ProblemException(new Problem(
-                        404, "no-check", "There is no report", "no node that answers has finished a check"))));
+                        404, "no-check", "No self-check report exists", "no reachable node has completed a self-check"))));
     }
 
     private Response step(Request request) throws InterruptedException {

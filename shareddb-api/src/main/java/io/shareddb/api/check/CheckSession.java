@@ -91,7 +91,7 @@ final class CheckSession implements AutoCloseable {
 
     void requireLeading() {
         if (service.status().state() != NodeState.LEADING) {
-            throw new OperationException("it does not lead any more");
+            throw new OperationException("the node is no longer the leader");
         }
     }
 
@@ -108,14 +108,14 @@ final class CheckSession implements AutoCloseable {
     void reseed(Set<String> donors) throws InterruptedException, ExecutionException, TimeoutException {
         engine.restrictDonors().accept(donors);
         try {
-            service.reseed("the self-check found that its data differ from the majority's")
+            service.reseed("the self-check found that the node's data differs from the majority")
                     .toCompletableFuture()
                     .get(ABANDONED.toSeconds(), TimeUnit.SECONDS);
             while (!serves()) {
                 NodeStatus status = service.status();
                 if (Set.of(NodeState.STOPPED, NodeState.FAILED, NodeState.DRAINING)
                         .contains(status.state())) {
-                    throw new OperationException("it is " + status.state() + ": " + status.reason());
+                    throw new OperationException("the node is " + status.state() + ": " + status.reason());
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }

@@ -62,7 +62,7 @@ public final class CheckTimer implements AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                log.debug("the self-check's timer tries again: {}", e.toString());
+                log.debug("cannot start the scheduled self-check, retrying: {}", e.toString());
             }
         };
         var unused = threads.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);

@@ -29,7 +29,7 @@ final class CheckTurn {
     /** The calling thread may be interrupted until {@link #leaveBackground}, so it must not read the log. */
     synchronized void enterBackground() throws InterruptedException {
         if (taken) {
-            throw new InterruptedException("another check runs");
+            throw new InterruptedException("another self-check is running");
         }
         background = Thread.currentThread();
     }

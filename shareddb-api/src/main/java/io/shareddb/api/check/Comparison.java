@@ -71,7 +71,7 @@ final class Comparison {
             if (node.serves()) {
                 nodes.add(node);
             } else {
-                skipped.add(new Skipped("node", node.id(), "it is " + node.state()));
+                skipped.add(new Skipped("node", node.id(), "the node is " + node.state()));
             }
         }
         electorate = nodes.size() + skipped.size();
@@ -79,7 +79,7 @@ final class Comparison {
                 .map(NodeView::id)
                 .filter(node -> node.equals(cluster.leader()))
                 .findFirst()
-                .orElseThrow(() -> new ProblemException(Problem.unavailable("there is no leader now")));
+                .orElseThrow(() -> new ProblemException(Problem.unavailable("the cluster has no leader")));
     }
 
     static List<NodeView> withData(ClusterView cluster) {
@@ -94,7 +94,7 @@ final class Comparison {
             inRound(this::confirm);
         }
         suspects.forEach((object, ballot) -> skipped.add(new Skipped(
-                object.kind(), object.qualifiedName(), ballot.error().orElse("it kept changing during the check"))));
+                object.kind(), object.qualifiedName(), ballot.error().orElse("the object kept changing during the self-check"))));
         String outcome = skipped.isEmpty() ? "equal" : "incomplete";
         return new CheckReport(
                 differences.isEmpty() ? outcome : "different",
@@ -126,8 +126,7 @@ final class Comparison {
     private String summary() {
         String gaps = skipped.isEmpty() ? "" : " Not compared: " + count(skipped.size(), "item") + ".";
         if (differences.isEmpty()) {
-            return "No difference at seq " + surveySeq + ": " + count(nodes.size(), "node") + ", "
-                    + count(tables, "table") + ", " + count(rows, "row") + "." + gaps;
+            return "No difference at transaction " + surveySeq + ": " + count(nodes.size(), "node") + ", " + count(tables, "table") + ", " + count(rows, "row") + "." + gaps;
         }
         return "Differences in " + count(differences.size(), "object") + " on "
                 + deviating().stream().map(NodeView::id).collect(Collectors.joining(", ")) + "." + gaps;
@@ -146,7 +145,7 @@ final class Comparison {
                 work.run(round, round.begin(leader));
                 return;
             } catch (NodeException e) {
-                log.info("a round of the self-check failed: node={} reason={}", e.node(), e.getMessage());
+                log.info("a self-check round failed: node={} reason={}", e.node(), e.getMessage());
                 if (failures.merge(e.node(), 1, Integer::sum) >= ATTEMPTS) {
                     if (e.node().equals(leader)) {
                         throw e.asProblem();
@@ -172,7 +171,7 @@ final class Comparison {
         objects.removeIf(object -> !scope.includes(object));
         tables = (int)
                 objects.stream().filter(object -> object.kind().equals("table")).count();
-        progress.phase("Comparing " + count(tables, "table") + " at seq " + seq);
+        progress.phase("Comparing " + count(tables, "table") + " at transaction " + seq);
         int done = 0;
         for (List<DatabaseObject> batch : batches(objects)) {
             vote(round, batch).forEach((object, ballot) -> {
@@ -190,7 +189,7 @@ final class Comparison {
     }
 
     private void confirm(Round round, long seq) throws NodeException, InterruptedException {
-        progress.phase("Examining " + count(suspects.size(), "object") + " again at seq " + seq);
+        progress.phase("Rechecking " + count(suspects.size(), "object") + " at transaction " + seq);
         for (List<DatabaseObject> batch : batches(suspects.keySet())) {
             Map<DatabaseObject, Ballot> ballots = vote(round, batch);
             List<DatabaseObject> nonTransactional = ballots.entrySet().stream()
@@ -222,7 +221,7 @@ final class Comparison {
             try {
                 found = RowSearch.in(round, object, ballot.rows());
             } catch (NodeException e) {
-                log.info("the rows that differ were not found: node={} reason={}", e.node(), e.getMessage());
+                log.info("cannot locate the differing rows: node={} reason={}", e.node(), e.getMessage());
             }
         }
         List<String> majority = ballot.majority(electorate);

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DefinitionCheck {
     /** How the titles of its events begin. */
-    static final String TITLE = "The check after schema changes";
+    static final String TITLE = "The self-check after schema changes";
 
     private static final Logger log = LoggerFactory.getLogger(DefinitionCheck.class);
     private static final int ATTEMPTS = 3;
@@ -71,7 +71,7 @@ final class DefinitionCheck {
             return false;
         }
         if (report.outcome().equals("equal")) {
-            log.info("schema changes were checked: {}", report.summary());
+            log.info("self-check after schema changes finished: {}", report.summary());
         } else {
             check.publish(TITLE, report);
         }

@@ -60,12 +60,12 @@ final class Participant implements AutoCloseable {
         CheckSession current = session;
         if (current == null || !current.id().equals(call.session())) {
             if (call.number() != 1) {
-                throw new ProblemException(Problem.conflict("its role or its leader changed during the check"));
+                throw new ProblemException(Problem.conflict("the node's role or leader changed during the self-check"));
             }
             close();
             current = new CheckSession(
                     call.session(),
-                    engine.get().orElseThrow(() -> new ProblemException(Problem.conflict("it has no data"))),
+                    engine.get().orElseThrow(() -> new ProblemException(Problem.conflict("the node has no data"))),
                     service);
             session = current;
         }

@@ -81,20 +81,20 @@ public final class SelfCheck {
                 .filter(NodeView::healthy)
                 .count();
         if (turn.isTaken()) {
-            return checks.error("A check is running already.").build();
+            return checks.error("A self-check is already running.").build();
         }
         if (serving < 2) {
-            return checks.error("A check needs at least two healthy nodes with data.")
+            return checks.error("A self-check requires at least two healthy nodes with data.")
                     .build();
         }
-        checks.ok(serving + " nodes read all their tables. Writes continue.");
-        return (repair ? checks.warn("A node that differs from the majority is reseeded.") : checks).build();
+        checks.ok(serving + " nodes will read all their tables. Writes continue.");
+        return (repair ? checks.warn("Nodes that differ from the majority will be reseeded.") : checks).build();
     }
 
     /** Returns the result of the operation. Everybody may read that, so it has no names of tables and no values. */
     Map<String, String> run(boolean repair, Progress progress) throws Exception {
         if (!turn.take()) {
-            throw new ProblemException(Problem.conflict("A check is running already."));
+            throw new ProblemException(Problem.conflict("A self-check is already running."));
         }
         try {
             Optional<UncheckedDefinitions.Batch> covered = unchecked().flatMap(UncheckedDefinitions::batch);
@@ -157,7 +157,7 @@ public final class SelfCheck {
         if (successor.isEmpty()) {
             return found.after(
                     "different",
-                    "Not repaired: no voting node agrees with a majority in everything.",
+                    "Not repaired: no voter agrees with the majority on every object.",
                     List.of(),
                     clock.instant());
         }
@@ -209,7 +209,7 @@ public final class SelfCheck {
         try {
             store.write(KIND, ClusterJson.mapper().writeValueAsString(report));
         } catch (IOException | StateException e) {
-            log.warn("the report of the self-check cannot be saved: {}", e.toString());
+            log.warn("cannot save the self-check report: {}", e.toString());
         }
         switch (report.outcome()) {
             case "different" -> tell("error", title + " found differences", report);
@@ -232,7 +232,7 @@ public final class SelfCheck {
                     ? Optional.empty()
                     : Optional.of(ClusterJson.mapper().readValue(json.get(), CheckReport.class));
         } catch (IOException | StateException e) {
-            log.warn("the report of the self-check cannot be read: {}", e.toString());
+            log.warn("cannot read the self-check report: {}", e.toString());
             return Optional.empty();
         }
     }

@@ -48,7 +48,7 @@ public final class UncheckedDefinitions {
                 changes.putAll(saved.changes());
             }
         } catch (IOException | StateException e) {
-            log.warn("the list of unchecked schema changes cannot be read; run a self-check: {}", e.toString());
+            log.warn("cannot read the list of unchecked schema changes; run a self-check: {}", e.toString());
         }
     }
 
@@ -102,7 +102,7 @@ public final class UncheckedDefinitions {
         try {
             store.write(DOCUMENT, ClusterJson.mapper().writeValueAsString(now));
         } catch (IOException | StateException e) {
-            log.warn("the list of unchecked schema changes cannot be saved: {}", e.toString());
+            log.warn("cannot save the list of unchecked schema changes: {}", e.toString());
         }
     }
 }

@@ -143,7 +143,7 @@ public final class ClusterServer implements AutoCloseable {
             Membership plan = ClusterJson.mapper().readValue(body, Membership.class);
             JsonResponses.sendJson(exchange, 200, service.agree(plan));
         } catch (JsonProcessingException e) {
-            throw new ProblemException(Problem.badRequest("the body is no membership: " + e.getOriginalMessage()));
+            throw new ProblemException(Problem.badRequest("the request body is not a valid membership: " + e.getOriginalMessage()));
         } catch (IllegalArgumentException e) {
             throw new ProblemException(Problem.conflict(String.valueOf(e.getMessage())));
         }
@@ -162,16 +162,16 @@ public final class ClusterServer implements AutoCloseable {
     private void snapshot(HttpServerExchange exchange) {
         CopyForm form = form(exchange);
         SnapshotSource source = service.snapshot(form)
-                .orElseThrow(() -> new ProblemException(Problem.unavailable("this node has no copy to give now")));
+                .orElseThrow(() -> new ProblemException(Problem.unavailable("this node cannot provide a snapshot now")));
         if (!snapshots.tryAcquire()) {
-            throw new ProblemException(Problem.busy(MAX_SNAPSHOTS + " copies are under way already"));
+            throw new ProblemException(Problem.busy(MAX_SNAPSHOTS + " snapshot transfers are already in progress"));
         }
         try {
             exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, "application/octet-stream");
-            log.info("copy for {} begins: form={}", exchange.getSourceAddress(), form);
+            log.info("snapshot transfer to {} started: form={}", exchange.getSourceAddress(), form);
             EnginePosition position = source.writeTo(exchange.getOutputStream(), progress -> {});
             exchange.getOutputStream().close();
-            log.info("copy for {} is complete: position={}", exchange.getSourceAddress(), position.text());
+            log.info("snapshot transfer to {} completed: position={}", exchange.getSourceAddress(), position.text());
         } catch (IOException | EngineException e) {
             breakOff(exchange, e);
         } finally {
@@ -193,13 +193,13 @@ public final class ClusterServer implements AutoCloseable {
     /** The receiver must not take what it has for the whole: the connection ends in the middle of the body. */
     private static void breakOff(HttpServerExchange exchange, Exception reason) {
         if (!exchange.isResponseStarted()) {
-            log.warn("no copy for {}: {}", exchange.getSourceAddress(), reason.getMessage());
+            log.warn("cannot provide a snapshot to {}: {}", exchange.getSourceAddress(), reason.getMessage());
             if (exchange.getOutputStream() instanceof UndertowOutputStream unsent) {
                 unsent.resetBuffer(); // the beginning of the copy would make the reason unreadable
             }
-            throw new ProblemException(Problem.unavailable("the copy could not be begun: " + reason.getMessage()));
+            throw new ProblemException(Problem.unavailable("cannot start the snapshot: " + reason.getMessage()));
         }
-        log.warn("copy for {} broke off: {}", exchange.getSourceAddress(), reason.toString());
+        log.warn("snapshot transfer to {} was aborted: {}", exchange.getSourceAddress(), reason.toString());
         try {
             exchange.getConnection().close();
         } catch (IOException e) {

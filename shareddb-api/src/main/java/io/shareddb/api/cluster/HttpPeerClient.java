@@ -143,7 +143,7 @@ public final class HttpPeerClient
         try {
             request = request(address, method, path, body).timeout(limit).build();
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(new PeerException(Reason.FAILED, address + " is no address", e));
+            return CompletableFuture.failedFuture(new PeerException(Reason.FAILED, address + " is not a valid address", e));
         }
         return client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
                 // the request's own limit ends with the answer's head
@@ -164,7 +164,7 @@ public final class HttpPeerClient
             return ClusterJson.mapper().readValue(response.body(), type);
         } catch (IOException e) {
             throw new PeerException(
-                    Reason.FAILED, address + " answered what this version does not understand: " + e.getMessage(), e);
+                    Reason.FAILED, address + " sent a response that this version cannot parse: " + e.getMessage(), e);
         }
     }
 
@@ -176,12 +176,12 @@ public final class HttpPeerClient
         } catch (JsonProcessingException e) {
             detail = "no reason given";
         } catch (IOException e) {
-            detail = "unreadable answer";
+            detail = "unreadable response";
         }
         if (status == 409) {
             return new OperationException(detail);
         }
-        return new PeerException(Reason.FAILED, address + " answered " + status + ": " + detail);
+        return new PeerException(Reason.FAILED, address + " returned status " + status + ": " + detail);
     }
 
     private PeerException unreachable(PeerAddress address, Throwable failure) {
@@ -191,7 +191,7 @@ public final class HttpPeerClient
         }
         Throwable cause = Failures.cause(failure);
         String why = cause instanceof HttpTimeoutException || cause instanceof TimeoutException
-                ? "no answer in time"
+                ? "timed out"
                 : cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
         return new PeerException(Reason.UNREACHABLE, address + ": " + why, cause);
     }

@@ -54,11 +54,11 @@ final class StallGuard extends FilterInputStream {
         try {
             int count = in.read(bytes, offset, length);
             if (stalled) {
-                throw new IOException("nothing came");
+                throw new IOException("no data received");
             }
             return count;
         } catch (IOException e) {
-            throw stalled ? new IOException("nothing came for " + limitNanos / 1_000_000 + "ms", e) : e;
+            throw stalled ? new IOException("no data received for " + limitNanos / 1_000_000 + "ms", e) : e;
         } finally {
             readingSinceNanos = NOT_READING;
         }

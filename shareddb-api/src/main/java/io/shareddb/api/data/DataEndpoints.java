@@ -112,8 +112,8 @@ public final class DataEndpoints implements EndpointGroup {
                         504,
                         "time-limit",
                         "The statement took longer than " + options.limit().toSeconds() + " s",
-                        "it was ended",
-                        "Make it look at fewer rows, for example with an index, or raise timeoutSeconds."))
+                        "the statement was killed",
+                        "Reduce the number of rows that the statement reads, for example with an index, or" + " raise timeoutSeconds."))
                 : SqlProblems.of(error);
     }
 
@@ -125,7 +125,7 @@ public final class DataEndpoints implements EndpointGroup {
         Caller caller = request.caller();
         if (caller.login() == null && !caller.scope().includes(Scope.ADMIN) && !allowed) {
             throw new ProblemException(
-                    Problem.forbidden(what + " needs a database account, or a token for everything"));
+                    Problem.forbidden(what + " requires a database account or an API token with the scope admin"));
         }
     }
 

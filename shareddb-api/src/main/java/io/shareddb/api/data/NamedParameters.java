@@ -59,7 +59,7 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
                     400,
                     "no-parameter",
                     "The parameter " + name + " has no value",
-                    "the statement has :" + name + ", \"parameters\" has not"));
+                    "the statement uses :" + name + ", but \"parameters\" does not define it"));
         }
         StringJoiner places = new StringJoiner(", ");
         for (JsonNode one : value.isArray() ? value : List.of(value)) {
@@ -68,7 +68,7 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
             places.add("?");
         }
         if (places.length() == 0) {
-            throw new ProblemException(Problem.badRequest(name + ": [] (expected: one value at least)"));
+            throw new ProblemException(Problem.badRequest(name + ": [] (expected: at least one value)"));
         }
         return places.toString();
     }

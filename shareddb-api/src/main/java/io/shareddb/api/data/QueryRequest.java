@@ -31,7 +31,7 @@ record QueryRequest(NamedParameters statement, SqlConnections.Options options, i
         body.fieldNames()
                 .forEachRemaining(name -> check(FIELDS.contains(name), name + " (expected: one of " + FIELDS + ")"));
         String sql = text(body, "sql");
-        check(!sql.isBlank(), "sql: nothing (expected: a statement)");
+        check(!sql.isBlank(), "sql: empty (expected: a statement)");
 
         String consistency = text(body, "consistency");
         check(
@@ -39,10 +39,10 @@ record QueryRequest(NamedParameters statement, SqlConnections.Options options, i
                 "consistency: " + consistency + " (expected: eventual, session, node or strong)");
         boolean write = body.path("write").asBoolean(false);
         if (write && !request.caller().scope().includes(Scope.WRITE)) {
-            throw new ProblemException(Problem.forbidden(request.caller().name() + " may read only"));
+            throw new ProblemException(Problem.forbidden(request.caller().name() + " has read-only access"));
         }
         String atSeq = text(body, "atSeq");
-        check(!write || atSeq.isEmpty(), "the past cannot be changed (expected: write or atSeq)");
+        check(!write || atSeq.isEmpty(), "a point-in-time query cannot write (expected: either write or atSeq)");
         JsonNode parameters = body.path("parameters");
         check(
                 parameters.isMissingNode() || parameters.isNull() || parameters.isContainerNode(),

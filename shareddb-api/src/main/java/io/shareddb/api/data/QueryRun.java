@@ -105,7 +105,7 @@ final class QueryRun {
             }
         }
         if (session.isExpired() && !request.options().write()) { // MySQL ends some statements without an error
-            throw new SQLTimeoutException("the statement was ended at its time limit");
+            throw new SQLTimeoutException("the statement was killed at its time limit");
         }
         truncated |= hasMoreRows(statement);
         writer.end(summary(truncated, null, null));

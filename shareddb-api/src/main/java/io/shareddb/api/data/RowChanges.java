@@ -91,7 +91,7 @@ final class RowChanges {
 
     private Response preview(String effect) {
         return Preview.allowing(
-                "One row of " + table.sqlName() + " is " + effect + ", if rights and constraints allow it.");
+                "One row of " + table.sqlName() + " will be " + effect + ", if privileges and constraints allow it.");
     }
 
     /**
@@ -103,7 +103,7 @@ final class RowChanges {
     Response update(RowKey key, JsonNode values, JsonNode expected) throws SQLException, IOException {
         List<TableStructure.Field> columns = columns(values);
         if (columns.isEmpty()) {
-            throw new ProblemException(Problem.badRequest("values: nothing (expected: {\"column\": value})"));
+            throw new ProblemException(Problem.badRequest("values: empty (expected: {\"column\": value})"));
         }
         String sets =
                 columns.stream().map(column -> Sql.name(column.name()) + " = ?").collect(Collectors.joining(", "));
@@ -169,8 +169,8 @@ final class RowChanges {
                     throw new ProblemException(new Problem(
                             404,
                             "no-such-row",
-                            "There is no such row any more",
-                            String.join(",", key.values()) + ": it was deleted, or has another key now"));
+                            "The row no longer exists",
+                            String.join(",", key.values()) + ": the row was deleted, or its key has changed"));
                 }
                 ObjectNode current = ClusterJson.mapper().createObjectNode();
                 for (int i = 0; i < columns.size(); i++) {
@@ -179,7 +179,7 @@ final class RowChanges {
                 }
                 if (row.next()) {
                     throw new ProblemException(Problem.conflict(
-                            String.join(",", key.values()) + ": several rows show this key; change them with SQL"));
+                            String.join(",", key.values()) + ": several rows match this key; change them with SQL"));
                 }
                 return current;
             }
@@ -206,9 +206,9 @@ final class RowChanges {
         Problem problem = new Problem(
                 409,
                 "row-changed",
-                "Somebody changed this row meanwhile",
-                String.join(", ", columns) + (columns.size() == 1 ? " has" : " have") + " another value now",
-                "Look at the present values, which \"current\" holds, and decide again.");
+                "Another client has changed this row",
+                String.join(", ", columns) + (columns.size() == 1 ? " has" : " have") + " a different value now",
+                "Review the row's values in \"current\", then retry.");
         ObjectNode body = ClusterJson.mapper().valueToTree(problem);
         body.set("current", current);
         return new Response.Whole(409, Problem.MEDIA_TYPE, JsonResponses.json(body), Map.of());

@@ -32,7 +32,7 @@ record RowKey(List<TableStructure.Field> columns, List<String> values) {
     static RowKey of(TableStructure table, String encoded) {
         String readOnly = table.readOnly();
         if (readOnly != null) {
-            throw new ProblemException(new Problem(409, "no-key", "Single rows cannot be changed here", readOnly));
+            throw new ProblemException(new Problem(409, "no-key", "The rows of this table cannot be edited individually", readOnly));
         }
         List<TableStructure.Field> columns =
                 table.key().stream().map(table::column).toList();

@@ -142,13 +142,13 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
         } catch (JsonProcessingException | IllegalArgumentException e) {
             values.clear();
         } catch (IOException e) {
-            throw new IllegalStateException("an array cannot be read", e);
+            throw new IllegalStateException("cannot parse the array", e);
         }
         if (!hasPlaces()
                 || values.size() != columns.size()
                 || values.subList(1, values.size()).contains(null)) {
             throw new ProblemException(
-                    Problem.badRequest("after: " + place + " (expected: \"next\" of an answer in the same order)"));
+                    Problem.badRequest("after: " + place + " (expected: the \"next\" value of a response with the same sort order)"));
         }
         Builder builder = new Builder(values);
         return new Condition(builder.from(0) + indexRange(values.get(0)), builder.places, builder.given);

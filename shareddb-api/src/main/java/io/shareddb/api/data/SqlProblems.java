@@ -50,9 +50,9 @@ public final class SqlProblems {
             return new Problem(
                     403,
                     "read-only",
-                    "This statement may change something",
-                    "only single statements that read are executed unless a request says \"write\": true",
-                    "Allow writes if you mean it.");
+                    "This statement may modify data",
+                    "a request without \"write\": true can run only a single read-only statement",
+                    "Allow writes to run this statement.");
         }
         if (number == SYNTAX && message.contains(MANUAL)) {
             int near = message.indexOf("near '");
@@ -62,14 +62,14 @@ public final class SqlProblems {
                     message.substring(0, message.indexOf(MANUAL)),
                     near < 0 ? message : message.substring(near));
         }
-        Problem problem = new Problem(status(number, state), code, message, "the database says so");
+        Problem problem = new Problem(status(number, state), code, message, "the engine returned an error");
         if (state.equals("40001")) {
             return problem.withRemedy("Nothing was changed. Try again.");
         }
         if (state.startsWith("08")) {
-            return problem.withRemedy("If this was a write, look whether it happened before you repeat it.");
+            return problem.withRemedy("If the statement was a write, check whether it was committed before you retry.");
         }
-        return DENIED.contains(number) ? problem.withRemedy("Use an account that may do this, or grant it.") : problem;
+        return DENIED.contains(number) ? problem.withRemedy("Use an account with the required privilege, or grant the privilege.") : problem;
     }
 
     private static int status(int number, String state) {

@@ -46,7 +46,7 @@ record TableStructure(
             + " AND CAST(TABLE_SCHEMA AS BINARY) = ? AND CAST(TABLE_NAME AS BINARY) = ?";
 
     private static final String WITHOUT_KEY =
-            "the table has neither a primary key nor a unique one without NULL, so that its rows cannot be told apart";
+            "the table has no primary key and no unique key on NOT NULL columns, so its rows" + " cannot be identified";
 
     /**
      * A column.
@@ -133,7 +133,7 @@ record TableStructure(
                             created == 0 ? null : Instant.ofEpochSecond(created).toString(),
                             row.getLong(5),
                             key,
-                            kind.equals("table") ? (key.isEmpty() ? WITHOUT_KEY : null) : "it is a " + kind,
+                            kind.equals("table") ? (key.isEmpty() ? WITHOUT_KEY : null) : "the object is a " + kind,
                             columns,
                             indexes,
                             List.of());
@@ -148,8 +148,8 @@ record TableStructure(
             throw new ProblemException(new Problem(
                     404,
                     "no-such-table",
-                    "There is no table " + database + "." + name,
-                    "it may have been dropped or renamed, or the account does not see it"));
+                    "Table " + database + "." + name + " does not exist",
+                    "the table may have been dropped or renamed, or the account has no privileges on it"));
         }
         return found.get(0);
     }
@@ -267,7 +267,7 @@ record TableStructure(
                 .orElseThrow(() -> new ProblemException(new Problem(
                         400,
                         "no-such-column",
-                        "There is no column " + column,
+                        "Column " + column + " does not exist",
                         database + "." + name + " has "
                                 + String.join(
                                         ", ", columns.stream().map(Field::name).toList()))));

@@ -51,10 +51,9 @@ final class Values {
                 return json;
             }
         } catch (IOException e) {
-            throw new ProblemException(Problem.badRequest("the body is no JSON: "
-                    + String.valueOf(e.getMessage()).lines().findFirst().orElse("")));
+            throw new ProblemException(Problem.badRequest("the request body is not valid JSON: " + String.valueOf(e.getMessage()).lines().findFirst().orElse("")));
         }
-        throw new ProblemException(Problem.badRequest("the body is no JSON object"));
+        throw new ProblemException(Problem.badRequest("the request body is not a JSON object"));
     }
 
     /** A value as {@link #write} writes it. */
@@ -170,7 +169,7 @@ final class Values {
         try {
             return number(name, new BigDecimal(new BigInteger(text)));
         } catch (NumberFormatException e) {
-            throw new ProblemException(Problem.badRequest(name + ": " + text + " (expected: a whole number)"));
+            throw new ProblemException(Problem.badRequest(name + ": " + text + " (expected: an integer)"));
         }
     }
 
@@ -178,7 +177,7 @@ final class Values {
         try {
             return Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
-            throw new ProblemException(Problem.badRequest(name + ": no base64: " + e.getMessage()));
+            throw new ProblemException(Problem.badRequest(name + ": invalid Base64: " + e.getMessage()));
         }
     }
 }

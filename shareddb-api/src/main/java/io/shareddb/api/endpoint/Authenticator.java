@@ -20,6 +20,6 @@ public interface Authenticator {
 
     /** What to tell a caller that did not log in, but has to for {@code endpoint}; may set headers. */
     default Problem refusal(HttpServerExchange exchange, Endpoint endpoint) {
-        return Problem.unauthorized(endpoint.method() + " " + endpoint.path() + " needs a login");
+        return Problem.unauthorized(endpoint.method() + " " + endpoint.path() + " requires a login");
     }
 }

@@ -65,6 +65,6 @@ public final class BodyFields {
 
     private static ProblemException malformed() {
         return new ProblemException(
-                Problem.badRequest("the body is malformed (expected: one JSON object that has each name once)"));
+                Problem.badRequest("the body is malformed (expected: one JSON object without duplicate names)"));
     }
 }

@@ -19,6 +19,6 @@ public interface EndpointGroup {
                 .filter(endpoint ->
                         endpoint.method().equals(method) && endpoint.path().equals(path))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no " + method + " " + path));
+                .orElseThrow(() -> new IllegalArgumentException("unknown endpoint " + method + " " + path));
     }
 }

@@ -178,10 +178,10 @@ public final class EndpointHandler implements HttpHandler {
         throw new ProblemException(new Problem(
                 403,
                 "scope",
-                "Not allowed",
+                "Insufficient scope",
                 caller.name() + " has the scope " + caller.scope().label() + " (needed: "
                         + endpoint.scope().label() + ")",
-                "Use a token with that scope, or an account with SUPER or ALL PRIVILEGES."));
+                "Use an API token with that scope, or an account with SUPER or ALL PRIVILEGES."));
     }
 
     /** No endpoint takes a parameter twice, and ignoring one of two filters or flags would give a wrong result. */
@@ -213,7 +213,7 @@ public final class EndpointHandler implements HttpHandler {
                     case LEADER ->
                         nodes.leader()
                                 .orElseThrow(() -> new ProblemException(new Problem(
-                                        503, "no-leader", "There is no leader now", "only the leader can do this")));
+                                        503, "no-leader", "The cluster has no leader", "only the leader can handle this request")));
                     case NODE -> named(Request.decoded(match.parameters().getOrDefault("node", "")));
                 };
         return Optional.of(node).filter(other -> !other.equals(nodes.own()));
@@ -222,7 +222,7 @@ public final class EndpointHandler implements HttpHandler {
     private NodeId named(String name) {
         return nodes.named(name)
                 .orElseThrow(() -> new ProblemException(
-                        new Problem(404, "no-such-node", "There is no node " + name, "no member has this id or name")));
+                        new Problem(404, "no-such-node", "Node " + name + " does not exist", "no member has this id or name")));
     }
 
     private Response forward(
@@ -245,7 +245,7 @@ public final class EndpointHandler implements HttpHandler {
                 .orElseThrow(() -> new ProblemException(Problem.notFound(request.path())));
         if (match.endpoint().place() == Place.LEADER
                 && nodes.leader().filter(nodes.own()::equals).isEmpty()) {
-            throw new ProblemException(Problem.unavailable("another node leads now: try again"));
+            throw new ProblemException(Problem.unavailable("the leader has changed; retry the request"));
         }
         check(match.endpoint(), request.caller());
         Response response = match.endpoint()
@@ -258,7 +258,7 @@ public final class EndpointHandler implements HttpHandler {
         if (response instanceof Response.Whole whole) {
             return new ForwardedResponse(whole.status(), whole.mediaType(), whole.body(), whole.headers());
         }
-        throw new IllegalStateException(request.path() + " cannot be passed on");
+        throw new IllegalStateException(request.path() + " cannot be forwarded");
     }
 
     private static Map<String, String> query(HttpServerExchange exchange) {
@@ -322,7 +322,7 @@ public final class EndpointHandler implements HttpHandler {
             if (!exchange.isResponseStarted()) {
                 throw e;
             }
-            log.info("{} broke off: {}", exchange.getRequestPath(), e.toString());
+            log.info("the response to {} was aborted: {}", exchange.getRequestPath(), e.toString());
             exchange.getConnection().close();
         }
     }

@@ -26,7 +26,7 @@ public final class EndpointTable {
             Endpoint other = byPath.computeIfAbsent(endpoint.path(), path -> new HashMap<>())
                     .put(endpoint.method(), endpoint);
             if (other != null) {
-                throw new IllegalArgumentException(endpoint.method() + " " + endpoint.path() + " is there twice");
+                throw new IllegalArgumentException(endpoint.method() + " " + endpoint.path() + " is registered twice");
             }
         }
         byPath.forEach(paths::add);

@@ -87,7 +87,7 @@ public final class OpenApiDocument {
     private static void merge(ObjectNode into, JsonNode from, String document) {
         from.properties().forEach(field -> {
             if (into.has(field.getKey())) {
-                throw new IllegalArgumentException(document + ".yaml: " + field.getKey() + " is there already");
+                throw new IllegalArgumentException(document + ".yaml: " + field.getKey() + " is already defined");
             }
             into.set(field.getKey(), field.getValue());
         });

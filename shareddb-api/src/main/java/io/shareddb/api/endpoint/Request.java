@@ -185,7 +185,7 @@ public record Request(
         try {
             return body.readAllBytes();
         } catch (IOException e) {
-            throw new ProblemException(Problem.badRequest("the body did not arrive: " + e.getMessage()));
+            throw new ProblemException(Problem.badRequest("cannot read the request body: " + e.getMessage()));
         }
     }
 }

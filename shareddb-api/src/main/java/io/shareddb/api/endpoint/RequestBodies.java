@@ -57,7 +57,7 @@ final class RequestBodies {
                                     same.setPersistent(false),
                                     failure instanceof RequestTooBigException
                                             ? tooLarge()
-                                            : Problem.badRequest("the body did not arrive: " + failure.getMessage()));
+                                            : Problem.badRequest("cannot read the request body: " + failure.getMessage()));
                         });
     }
 
@@ -72,7 +72,7 @@ final class RequestBodies {
         }
         if (!memory.tryAcquire(bytes)) {
             throw new ProblemException(
-                    Problem.busy("too many large requests are under way").withRemedy("Try again in a moment."));
+                    Problem.busy("too many large requests are in progress").withRemedy("Try again in a moment."));
         }
         exchange.addExchangeCompleteListener((same, next) -> {
             memory.release(bytes);
@@ -81,6 +81,6 @@ final class RequestBodies {
     }
 
     private static Problem tooLarge() {
-        return Problem.tooLarge("the body has more than a megabyte");
+        return Problem.tooLarge("the request body is larger than 1 MB");
     }
 }

@@ -54,6 +54,6 @@ final class Uploads {
                 return value.getFileItem().getInputStream();
             }
         }
-        throw new ProblemException(Problem.badRequest("the form has no file"));
+        throw new ProblemException(Problem.badRequest("the form contains no file"));
     }
 }

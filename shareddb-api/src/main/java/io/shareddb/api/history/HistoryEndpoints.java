@@ -116,7 +116,7 @@ public final class HistoryEndpoints implements EndpointGroup {
     private Endpoint.Handler limited(Endpoint.Handler handler) {
         return request -> {
             if (!readers.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)) {
-                throw new ProblemException(Problem.busy("other requests read the history; try again"));
+                throw new ProblemException(Problem.busy("too many requests are reading the transaction history; try again"));
             }
             try {
                 return handler.handle(request);
@@ -131,7 +131,7 @@ public final class HistoryEndpoints implements EndpointGroup {
     }
 
     static ProblemException noMember() {
-        return new ProblemException(Problem.unavailable("this node is no member of a cluster yet, and has no history"));
+        return new ProblemException(Problem.unavailable("this node has not joined a cluster yet, so it has no transaction history"));
     }
 
     private static HistoryFilter filter(Request request) {
@@ -141,10 +141,10 @@ public final class HistoryEndpoints implements EndpointGroup {
             throw new ProblemException(Problem.badRequest("table: " + table.get() + " (expected: database.table)"));
         }
         if (key.isPresent() && table.isEmpty()) {
-            throw new ProblemException(Problem.badRequest("key (expected: together with a table)"));
+            throw new ProblemException(Problem.badRequest("the parameter key requires the parameter table"));
         }
         if (key.isPresent() && !maySeeRows(request, table.get())) {
-            throw new ProblemException(Problem.forbidden("only administrators see the rows of " + table.get()));
+            throw new ProblemException(Problem.forbidden("only administrators can see the rows of " + table.get()));
         }
         return new HistoryFilter(table, kind(request), request.query("text"), key);
     }
@@ -238,7 +238,7 @@ public final class HistoryEndpoints implements EndpointGroup {
                     501,
                     "unknown-events",
                     "Transaction " + transaction.seq() + " cannot be shown",
-                    "its events are of a form that this version does not know: " + e.getMessage()));
+                    "this version cannot decode the transaction's binlog events: " + e.getMessage()));
         }
     }
 
@@ -263,8 +263,8 @@ public final class HistoryEndpoints implements EndpointGroup {
                 .orElseThrow(() -> new ProblemException(new Problem(
                         404,
                         "no-such-transaction",
-                        "There is no transaction " + seq,
-                        "the history holds " + history.first() + " to " + history.last())));
+                        "Transaction " + seq + " does not exist",
+                        "the history contains transactions " + history.first() + " to " + history.last())));
     }
 
     static long seq(String text) {
@@ -276,7 +276,7 @@ public final class HistoryEndpoints implements EndpointGroup {
         } catch (NumberFormatException e) {
             // told below
         }
-        throw new ProblemException(Problem.badRequest("sequence number: " + text + " (expected: a number from 1 on)"));
+        throw new ProblemException(Problem.badRequest("sequence number: " + text + " (expected: a positive integer)"));
     }
 
     private static Optional<HistoryFilter.Kind> kind(Request request) {
@@ -331,6 +331,6 @@ public final class HistoryEndpoints implements EndpointGroup {
         } catch (NumberFormatException e) {
             // told below
         }
-        throw new ProblemException(Problem.badRequest("range: " + text + " (expected: such as 15m, 6h or 7d)"));
+        throw new ProblemException(Problem.badRequest("range: " + text + " (expected: a duration such as 15m, 6h or 7d)"));
     }
 }

@@ -43,7 +43,7 @@ public final class OutcomeEndpoints implements EndpointGroup {
     private Response outcome(Request request) {
         TransactionToken token = TransactionToken.parse(request.path("token"))
                 .orElseThrow(() -> new ProblemException(
-                        Problem.badRequest("token (expected: a value of @@shareddb_transaction)")));
+                        Problem.badRequest("invalid commit token (expected: a value of @@shareddb_transaction)")));
         CommitOutcome outcome = Operations.await(
                 outcomes.get().orElseThrow(HistoryEndpoints::noMember).resolve(token));
         return Response.json(new OutcomeView(

@@ -133,9 +133,8 @@ final class Reversal {
                         409,
                         "changed-since",
                         conflicts.size() + " rows have changed since transaction " + transaction.seq(),
-                        "they include " + places() + (irreversibleRows == 0 ? "; nothing was reverted" : partial()),
-                        "Ask with ?dryRun=true for all of them; \"onConflict\": \"keep\" leaves them as they are, \"overwrite\""
-                                + " reverts them too."));
+                        "the changed rows include " + places() + (irreversibleRows == 0 ? "; nothing was undone" : partial()),
+                        "Use ?dryRun=true to list all conflicts. Set \"onConflict\" to \"keep\" to skip these" + " rows, or to \"overwrite\" to undo them too."));
             }
             run("COMMIT");
             done = true;
@@ -164,14 +163,14 @@ final class Reversal {
 
     private List<Check> checks(long rows) {
         List<Check> checks = new ArrayList<>();
-        checks.add(new Check("ok", rows + " rows get their former values."));
+        checks.add(new Check("ok", rows + " rows will get their previous values."));
         if (!conflicts.isEmpty()) {
             checks.add(new Check(
                     allowed() ? "warn" : "error",
                     switch (onConflict) {
-                        case REFUSE -> "Rows have changed since: " + places() + ". Keep or overwrite them.";
-                        case KEEP -> "Rows that have changed since stay as they are: " + places() + ".";
-                        case OVERWRITE -> "Newer changes are lost: " + places() + ".";
+                        case REFUSE -> "Later transactions changed these rows: " + places() + ". Keep or overwrite them.";
+                        case KEEP -> "Rows that later transactions changed will be skipped: " + places() + ".";
+                        case OVERWRITE -> "Later changes will be lost: " + places() + ".";
                     }));
         }
         notes().forEach(note -> checks.add(new Check("warn", note)));
@@ -180,8 +179,7 @@ final class Reversal {
 
     private List<String> notes() {
         return cascaded.stream()
-                .map(table -> "Rows of " + table + " that a foreign key deleted or changed may not be restored."
-                        + " A point-in-time restore brings them back.")
+                .map(table -> "Rows of " + table + " that a foreign key deleted or changed may not be restored. Use point-in-time" + " recovery to restore them.")
                 .toList();
     }
 
@@ -198,18 +196,17 @@ final class Reversal {
         changes = ExactChange.allOf(transaction, MOST_ROWS, MOST_BYTES);
         TransactionOverview whole = TransactionDecoder.overview(transaction, 2L * MOST_BYTES);
         if (!whole.complete() || whole.rows() != changes.size()) {
-            throw refused("it is too large (expected: at most " + MOST_ROWS + " rows, which take " + (MOST_BYTES >> 20)
-                    + " MB in all and 4 MB each)");
+            throw refused("the transaction is too large (expected: at most " + MOST_ROWS + " rows, " + (MOST_BYTES >> 20) + " MB in total and 4 MB per row)");
         }
         if (changes.isEmpty()) {
-            throw refused("it changed no rows; changes of definitions are not reverted");
+            throw refused("the transaction changed no rows, and schema changes cannot be undone");
         }
 
         if (whole.statements().stream().anyMatch(statement -> statement.text().startsWith("ROLLBACK"))) {
-            throw refused("it was rolled back, as a whole or in part");
+            throw refused("the transaction was fully or partly rolled back");
         }
         if (whole.tables().stream().map(TableCounts::name).anyMatch(Reversal::isOfSystem)) {
-            throw refused("it changed accounts, tokens, secrets or the audit log");
+            throw refused("the transaction changed accounts, API tokens, secrets or the audit log");
         }
         logged = prepare();
         run("SET time_zone='+00:00', sql_mode='NO_AUTO_VALUE_ON_ZERO,STRICT_ALL_TABLES,ALLOW_INVALID_DATES',"
@@ -262,7 +259,7 @@ final class Reversal {
     }
 
     private String partial() {
-        return "; " + irreversibleRows + " rows of tables without transactions were reverted before, and stay so";
+        return "; the changes to " + irreversibleRows + " rows of non-transactional tables were already undone and remain undone";
     }
 
     /** Reads the definitions of the tables. Returns the rows as they are logged if there are triggers, else none. */
@@ -276,8 +273,7 @@ final class Reversal {
             return List.of();
         }
         if (changes.size() > MOST_ROWS_WITH_TRIGGERS || transaction.eventBytes() > MOST_BYTES_WITH_TRIGGERS) {
-            throw refused("it is too large for tables with triggers (expected: at most " + MOST_ROWS_WITH_TRIGGERS
-                    + " rows and " + (MOST_BYTES_WITH_TRIGGERS >> 20) + " MB)");
+            throw refused("the transaction is too large for tables with triggers (expected: at most " + MOST_ROWS_WITH_TRIGGERS + " rows and " + (MOST_BYTES_WITH_TRIGGERS >> 20) + " MB)");
         }
         List<LoggedRow> rows = LoggedRow.allOf(transaction);
         for (String sql : rows.get(0).setup(format)) {
@@ -312,7 +308,7 @@ final class Reversal {
         return new ProblemException(new Problem(
                 409,
                 "not-revertible",
-                "Transaction " + transaction.seq() + " cannot be reverted",
+                "Transaction " + transaction.seq() + " cannot be undone",
                 reason + (irreversibleRows == 0 ? "" : partial())));
     }
 

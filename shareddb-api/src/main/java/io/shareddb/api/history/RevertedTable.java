@@ -100,7 +100,7 @@ final class RevertedTable {
             Function<String, ProblemException> refused)
             throws SQLException {
         if (table.columns().stream().anyMatch(column -> column.name().isEmpty())) {
-            throw refused.apply("the engine's binlog does not name columns (binlog_row_metadata)");
+            throw refused.apply("the engine's binlog contains no column names (binlog_row_metadata)");
         }
         List<String> then = table.columns().stream()
                 .map(RowColumn::name)
@@ -112,10 +112,10 @@ final class RevertedTable {
         if (!same
                 && then.containsAll(List.of("row_start", "row_end"))
                 && !current.columns().contains("row_end")) {
-            throw refused.apply(table.name() + " is system-versioned; read its former rows with FOR SYSTEM_TIME");
+            throw refused.apply(table.name() + " is system-versioned; read its previous rows with FOR SYSTEM_TIME");
         }
         if (!same) {
-            throw refused.apply(table.name() + " is gone, or has other columns now than then");
+            throw refused.apply(table.name() + " no longer exists, or its columns have changed");
         }
         if (!current.transactional()) {
             requireSamePrecision(table, current, refused);
@@ -133,8 +133,7 @@ final class RevertedTable {
             if (ROUNDED.matcher(then).lookingAt()
                     && !then.equals(now)
                     && !(then.matches("float|double") && now.startsWith(then))) {
-                throw refused.apply(table.name() + " has no transactions, and its column " + column.name()
-                        + " has changed from " + then + " to " + now);
+                throw refused.apply(table.name() + " is non-transactional, and its column " + column.name() + " has changed from " + then + " to " + now);
             }
         }
     }
@@ -157,7 +156,7 @@ final class RevertedTable {
             int added = planned.getOrDefault(identity(after), 0);
             if (added <= 0) {
                 Optional<List<Conflict>> present = compare(after, table.key().isEmpty() ? -added : 0);
-                conflicts.addAll(present.orElseGet(() -> List.of(conflict(after, "the row is gone"))));
+                conflicts.addAll(present.orElseGet(() -> List.of(conflict(after, "the row no longer exists"))));
                 if (present.isPresent()) {
                     conflicts.addAll(dependents(after, before, changedTables));
                 }
@@ -166,7 +165,7 @@ final class RevertedTable {
                 && !table.key().isEmpty()
                 && !planned.containsKey(identity(before))
                 && hasExactKey(before)) {
-            conflicts.add(conflict(before, "the row is there again"));
+            conflicts.add(conflict(before, "the row was inserted again"));
         }
         if (conflicts.isEmpty()) {
             Stream.ofNullable(after).forEach(row -> planned.merge(identity(row), -1, Integer::sum));
@@ -215,9 +214,9 @@ final class RevertedTable {
         }
         List<Conflict> conflicts = new ArrayList<>();
         if (after != null) {
-            conflicts.addAll(present.orElseGet(() -> List.of(conflict(after, "the row is gone"))));
+            conflicts.addAll(present.orElseGet(() -> List.of(conflict(after, "the row no longer exists"))));
         } else if (present.isPresent()) {
-            conflicts.add(conflict(sought, "the row is there again"));
+            conflicts.add(conflict(sought, "the row was inserted again"));
         }
         if (after != null && present.isPresent()) {
             conflicts.addAll(dependents(after, before, Set.of()));
@@ -248,7 +247,7 @@ final class RevertedTable {
                     || String.valueOf(e.getSQLState()).matches("22...|01000"))) {
                 throw e;
             }
-            throw refused.apply(table.name() + " " + key(sought) + " cannot take its former values: " + e.getMessage());
+            throw refused.apply(table.name() + " " + key(sought) + " cannot be set to its previous values: " + e.getMessage());
         }
         return conflicts;
     }
@@ -285,7 +284,7 @@ final class RevertedTable {
     /** Reads the row back, because engines round fractions of seconds without a warning. */
     private void verify(@Nullable List<@Nullable Object> expected) throws SQLException {
         if (expected != null && compare(expected, 0).filter(List::isEmpty).isEmpty()) {
-            throw refused.apply(table.name() + " " + key(expected) + " cannot take its former values");
+            throw refused.apply(table.name() + " " + key(expected) + " cannot be set to its previous values");
         }
     }
 
@@ -321,7 +320,7 @@ final class RevertedTable {
                 try (ResultSet found = statement.executeQuery()) {
                     if (found.next()) {
                         conflicts.add(conflict(
-                                row, "rows of " + cascade.database() + "." + cascade.table() + " refer to it"));
+                                row, "rows of " + cascade.database() + "." + cascade.table() + " reference this row"));
                     }
                 }
             }

@@ -49,8 +49,7 @@ public record CrossSiteCheck(Supplier<String> ownHost) {
         if (!isLoopback(host.group(1)) && !host.group(1).equalsIgnoreCase(ownHost.get())) {
             throw new ProblemException(
                     Problem.misdirected(
-                            "Host: " + authority
-                                    + " (expected: localhost, a loopback address or the node's own name), so that no other site's name leads here"));
+                            "Host: " + authority + " (expected: localhost, a loopback address or the node's own name); this check" + " prevents DNS rebinding"));
         }
         checkOrigin(exchange);
     }
@@ -67,12 +66,12 @@ public record CrossSiteCheck(Supplier<String> ownHost) {
         String origin = only(headers, Headers.ORIGIN);
         if (origin != null && !isOrigin(origin, authority)) {
             throw new ProblemException(Problem.forbidden(
-                    "Origin: " + origin + " (expected: http://" + authority + "): pages of other sites get no answer"));
+                    "Origin: " + origin + " (expected: http://" + authority + "): cross-site requests are refused"));
         }
         String site = only(headers, SEC_FETCH_SITE);
         if (site != null && !OWN_SITE.contains(site) && !followsLink(exchange)) {
             throw new ProblemException(Problem.forbidden(
-                    "Sec-Fetch-Site: " + site + " (expected: same-origin): pages of other sites get no answer"));
+                    "Sec-Fetch-Site: " + site + " (expected: same-origin): cross-site requests are refused"));
         }
     }
 

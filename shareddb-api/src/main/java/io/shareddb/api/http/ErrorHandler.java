@@ -17,7 +17,7 @@ public record ErrorHandler(HttpHandler next) implements HttpHandler {
             answer(exchange, e.problem());
         } catch (Exception e) {
             log.error("{} {} failed", exchange.getRequestMethod(), exchange.getRequestPath(), e);
-            answer(exchange, Problem.internal("the request failed, this node's log says why"));
+            answer(exchange, Problem.internal("the request failed; see this node's log for the cause"));
         }
     }
 

@@ -45,10 +45,10 @@ public final class Operations {
             throw new IllegalStateException(text, cause);
         } catch (TimeoutException e) {
             throw new ProblemException(Problem.unavailable(
-                    "not done within " + LIMIT_SECONDS + "s; it may still be: ask for the cluster's state"));
+                    "the request did not finish within " + LIMIT_SECONDS + "s and may still complete; check the cluster status"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.unavailable("this node stops"));
+            throw new ProblemException(Problem.unavailable("this node is shutting down"));
         }
     }
 }

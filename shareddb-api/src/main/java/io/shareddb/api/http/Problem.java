@@ -40,16 +40,16 @@ public record Problem(
     }
 
     public static Problem notFound(String path) {
-        return new Problem(404, "not-found", "Not found", "there is nothing at " + path);
+        return new Problem(404, "not-found", "Not found", "no resource exists at " + path);
     }
 
     public static Problem methodNotAllowed(String method, String path) {
-        return new Problem(405, "method-not-allowed", "Method not allowed", path + " does not take " + method);
+        return new Problem(405, "method-not-allowed", "Method not allowed", path + " does not support " + method);
     }
 
     /** For a request that does not say on whose behalf it comes. */
     public static Problem unauthorized(String detail) {
-        return new Problem(401, "unauthorized", "Log in first", detail);
+        return new Problem(401, "unauthorized", "Login required", detail);
     }
 
     public static Problem forbidden(String detail) {
@@ -74,7 +74,7 @@ public record Problem(
         return new Problem(
                 422,
                 "key-reused",
-                "This key belongs to another request",
+                "The idempotency key belongs to another request",
                 "the Idempotency-Key was used with another path or body",
                 "Use a new key for each change.");
     }
@@ -89,7 +89,7 @@ public record Problem(
     }
 
     public static Problem unavailable(String detail) {
-        return new Problem(503, "unavailable", "Not available now", detail);
+        return new Problem(503, "unavailable", "Service unavailable", detail);
     }
 
     public static Problem internal(String detail) {

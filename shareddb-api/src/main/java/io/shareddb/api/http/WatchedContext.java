@@ -45,7 +45,7 @@ final class WatchedContext extends SSLContext {
                     host,
                     port,
                     failure -> tls.explain(failure).ifPresent(why -> refused(host, port, why)),
-                    () -> refused(host, port, tls.refusesUs("it hung up")));
+                    () -> refused(host, port, tls.refusesUs("the peer closed the connection")));
         }
 
         private void refused(String host, int port, String why) {
@@ -70,7 +70,7 @@ final class WatchedContext extends SSLContext {
         @Override
         protected void engineInit(KeyManager[] keys, TrustManager[] trust, SecureRandom random)
                 throws KeyManagementException {
-            throw new KeyManagementException("it is set up already");
+            throw new KeyManagementException("the context is already initialized");
         }
 
         @Override

@@ -52,7 +52,7 @@ public final class ClusterChanges {
         progress.cancellable(false);
         String elected = "";
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) { // elections may interfere
-            progress.phase("Transactions finish, then another node is elected");
+            progress.phase("Waiting for open transactions, then electing a new leader");
             TransferResult result =
                     await(service.transfer(new TransferRequest(to == null ? null : to.memberId(), force)));
             elected = result.leader().value();
@@ -66,12 +66,12 @@ public final class ClusterChanges {
                 503,
                 "not-leading",
                 "Another node was elected",
-                "another node was elected each time, " + ATTEMPTS + " times, last " + elected));
+                "another node was elected in all " + ATTEMPTS + " attempts, most recently " + elected));
     }
 
     /** False if yet another node was elected meanwhile. */
     private boolean leads(String elected, Progress progress) throws InterruptedException {
-        progress.phase(monitor.node(elected).map(NodeView::id).orElse(elected) + " takes over");
+        progress.phase(monitor.node(elected).map(NodeView::id).orElse(elected) + " is taking over");
         long began = System.nanoTime();
         long seen = began;
         for (long now = began; now - began < TAKES_OVER.toNanos(); now = System.nanoTime()) {
@@ -94,14 +94,14 @@ public final class ClusterChanges {
         throw new ProblemException(new Problem(
                 503,
                 "not-leading",
-                "The new leader takes no writes yet",
-                elected + " was elected, but takes no writes after " + TAKES_OVER.toSeconds() + " s"));
+                "The new leader does not accept writes yet",
+                elected + " was elected, but still does not accept writes after " + TAKES_OVER.toSeconds() + " s"));
     }
 
     /** {@code node} leaves leadership to others, and does not lead any more. */
     Map<String, String> drain(NodeView node, Progress progress) throws Exception {
         progress.cancellable(false);
-        progress.phase("Another node leads first");
+        progress.phase("Switching over to another node");
         await(service.drain(new DrainRequest(node.memberId(), true)));
         if (!node.kind().equals("witness") && !until(TAKES_OVER, () -> is(node, NodeState.DRAINING))) {
             throw new ProblemException(new Problem(
@@ -110,8 +110,8 @@ public final class ClusterChanges {
                     node.id() + " is not drained yet",
                     monitor.node(node.id())
                             .map(now -> now.state() + ": " + now.reason())
-                            .orElse("it is no member any more"),
-                    "It leaves leadership to others as soon as one can lead; resume it to take that back."));
+                            .orElse("the node is no longer a member"),
+                    "The node hands over leadership as soon as another node can lead. Resume the node to" + " cancel the drain."));
         }
         return Map.of("node", node.id());
     }
@@ -156,15 +156,15 @@ public final class ClusterChanges {
             throw new ProblemException(new Problem(
                     409,
                     "no-node-there",
-                    "No node answers at " + address,
+                    "No node is reachable at " + address,
                     String.valueOf(Failures.cause(e).getMessage()),
-                    "Start Shared DB there with the same CLUSTER_SECRET and with DISCOVERY=wait."));
+                    "Start Shared DB at that address with the same CLUSTER_SECRET and with DISCOVERY=wait."));
         }
     }
 
     /** {@code added}, at {@code address}, is a member and has the data. */
     Map<String, String> add(String address, Member added, Progress progress) throws Exception {
-        progress.phase("The node asks to be taken in");
+        progress.phase("Waiting for the node to join");
         while (true) { // until somebody cancels it: the node tries by itself
             Optional<NodeView> known = monitor.node(added.id().value());
             if (known.isEmpty()) {
@@ -189,7 +189,7 @@ public final class ClusterChanges {
     /** {@code node} is no member any more. */
     Map<String, String> remove(NodeView node, boolean force, Progress progress) throws Exception {
         progress.cancellable(false);
-        progress.phase("The others agree");
+        progress.phase("Committing the membership change");
         await(service.remove(new RemoveRequest(node.memberId(), force)));
         return Map.of("node", node.id());
     }

@@ -74,7 +74,7 @@ public final class ClusterEndpoints implements EndpointGroup {
                 .orElseThrow(() -> new ProblemException(new Problem(
                         404,
                         "no-such-node",
-                        "There is no node " + node,
+                        "Node " + node + " does not exist",
                         "node: " + node + " (expected: one of "
                                 + String.join(
                                         ", ",
@@ -112,7 +112,7 @@ public final class ClusterEndpoints implements EndpointGroup {
     private Response add(Request request) throws Exception {
         String address = text(request.json(), "address")
                 .orElseThrow(() -> new ProblemException(
-                        Problem.badRequest("address: not given (expected: host or host:port of its cluster API)")));
+                        Problem.badRequest("address: missing (expected: the node's host, or host:port with its cluster port)")));
         PeerReport found = changes.find(address);
         return change(
                 request,
@@ -137,7 +137,7 @@ public final class ClusterEndpoints implements EndpointGroup {
     private Response resume(Request request) throws Exception {
         NodeView node = node(request);
         if (request.dryRun()) {
-            return Preview.allowing(node.id() + " takes clients again and may lead.");
+            return Preview.allowing(node.id() + " will accept clients again and can become the leader.");
         }
         changes.resume(node);
         return Response.json(node(request));
@@ -145,7 +145,7 @@ public final class ClusterEndpoints implements EndpointGroup {
 
     private Response reseed(Request request) {
         NodeView node = node(request);
-        String reason = request.caller().name() + " asked for it";
+        String reason = request.caller().name() + " requested the reseed";
         return change(
                 request,
                 Previews.reseed(monitor.view(), node),

@@ -56,13 +56,13 @@ public record NodeDetails(List<Stage> stages, Map<String, String> variables) {
 
     private static Map<String, String> names() {
         Map<String, String> names = new LinkedHashMap<>();
-        names.put("capture_receive", "Read from the engine's binary log");
-        names.put("capture_queue", "Waits for earlier transactions");
-        names.put("log_write", "Written to the log and sent to the others");
+        names.put("capture_receive", "Read from the engine's binlog");
+        names.put("capture_queue", "Waiting for earlier transactions");
+        names.put("log_write", "Written to the Raft log and sent to followers");
         names.put("log_sync", "Synced to this node's disk");
-        names.put("log_quorum", "On the disks of a majority");
+        names.put("log_quorum", "Stored by a quorum");
         names.put("capture_acknowledge", "Acknowledged to the engine");
-        names.put("proxy_gate", "Answer held for the log");
+        names.put("proxy_gate", "Response held until the commit is replicated");
         return names;
     }
 

@@ -130,7 +130,7 @@ public final class OperationEndpoints implements EndpointGroup {
             }
         }
         throw new ProblemException(new Problem(
-                404, "no-such-operation", "There is no operation " + id, "no node that answers knows it any more"));
+                404, "no-such-operation", "Operation " + id + " does not exist", "no reachable node has a record of this operation"));
     }
 
     private CompletableFuture<ForwardedResponse> ask(NodeId node, String method, Request request, String id) {

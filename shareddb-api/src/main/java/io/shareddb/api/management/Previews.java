@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What changes of the cluster would do, by how it is now. Stateless. */
 final class Previews {
-    private static final String NO_LEADER = "There is no leader now.";
+    private static final String NO_LEADER = "The cluster has no leader.";
 
     private Previews() {}
 
@@ -27,19 +27,19 @@ final class Previews {
                     .filter(node -> candidate(node) && !node.id().equals(leader))
                     .findFirst();
             return (best.isPresent()
-                            ? checks.ok("The node that is best prepared takes over from " + leader + ".")
-                            : checks.error("No other node can lead now."))
+                            ? checks.ok("The most up-to-date node will take over from " + leader + ".")
+                            : checks.error("No other node can become the leader now."))
                     .build();
         }
         if (to.id().equals(leader)) {
-            return checks.ok(leader + " leads already: nothing changes.").build();
+            return checks.ok(leader + " is already the leader, so nothing will change.").build();
         }
         if (!candidate(to)) {
-            return checks.error(to.id() + " cannot lead now: "
+            return checks.error(to.id() + " cannot become the leader now: "
                             + (Boolean.FALSE.equals(to.votes()) || to.kind().equals("witness")
                                     ? "it is a " + to.kind()
-                                            + (to.kind().equals("full") ? " node that does not vote yet" : "")
-                                    : to.serves() ? "its disk takes no writes" : "it is " + to.state() + because(to))
+                                            + (to.kind().equals("full") ? " node that is not a voter yet" : "")
+                                    : to.serves() ? "its disk does not accept writes" : "it is " + to.state() + because(to))
                             + ".")
                     .build();
         }
@@ -48,10 +48,10 @@ final class Previews {
             checks.ok(to.id() + " has every committed transaction.");
         } else {
             checks.warn(String.format(
-                    Locale.ROOT, "%s is %,d transactions behind and applies them first.", to.id(), behind));
+                    Locale.ROOT, "%s is %,d transactions behind and will apply them first.", to.id(), behind));
         }
         return checks.ok("Clients stay connected. Their writes wait until " + to.id() + " has taken over.")
-                .warn("Sessions with temporary tables, user variables or locks on " + leader + " are closed.")
+                .warn("Sessions with temporary tables, user variables or locks on " + leader + " will be closed.")
                 .build();
     }
 
@@ -63,50 +63,50 @@ final class Previews {
             return checks.error(NO_LEADER).build();
         }
         if (!found.clusterName().equals(now.name())) {
-            return checks.error(name + " is set up for the cluster " + found.clusterName() + " (CLUSTER_NAME).")
+            return checks.error(name + " is configured for the cluster " + found.clusterName() + " (CLUSTER_NAME).")
                     .build();
         }
         if (found.agreed() != null) {
             boolean here = now.nodes().stream()
                     .anyMatch(node -> node.memberId().equals(found.member().id().value()));
             return (here
-                            ? checks.ok(name + " is a member already.")
-                            : checks.error(name + " belongs to another cluster already."))
+                            ? checks.ok(name + " is already a member.")
+                            : checks.error(name + " already belongs to another cluster."))
                     .build();
         }
         if (found.found() != null && !found.found().content().nothing()) {
-            return checks.error(name + " holds data, which would be lost. Start it with an empty engine.")
+            return checks.error(name + " contains data that would be lost. Start it with an empty engine.")
                     .build();
         }
         return checks.ok(name + " is new and empty.")
-                .ok("It gets a copy of all data. Writes continue.")
+                .ok("The node will receive a copy of all data. Writes continue.")
                 .build();
     }
 
     static Preview drain(ClusterView now, NodeView node) {
         Preview.Builder checks = new Preview.Builder();
         if (node.state().equals(NodeView.UNREACHABLE)) {
-            return checks.error(node.id() + " does not answer" + because(node) + ".")
+            return checks.error(node.id() + " is unreachable" + because(node) + ".")
                     .build();
         }
         if (node.state().equals("DRAINING")) {
-            return checks.ok(node.id() + " is drained already: nothing changes.")
+            return checks.ok(node.id() + " is already drained, so nothing will change.")
                     .build();
         }
         List<NodeView> others = serving(now, node);
         if (others.isEmpty()) {
-            checks.warn("No other node serves clients now.");
+            checks.warn("No other node is serving clients.");
         } else {
             checks.ok(names(others) + (others.size() == 1 ? " serves" : " serve") + " clients.");
         }
         if (node.id().equals(now.leader())) {
             if (others.stream().anyMatch(Previews::candidate)) {
-                checks.ok(node.id() + " leads: another node takes over first.");
+                checks.ok(node.id() + " is the leader, so another node will take over first.");
             } else {
-                checks.warn(node.id() + " leads, and no other node can now: it goes on until one can.");
+                checks.warn(node.id() + " is the leader and remains so until another node can take over.");
             }
         }
-        return checks.ok(clients(node) + " connected. Load balancers that ask /readyz send no new ones.")
+        return checks.ok(clients(node) + " connected. Load balancers that check /readyz will send no new clients.")
                 .build();
     }
 
@@ -122,7 +122,7 @@ final class Previews {
             int left = now.quorum().alive() - (alive ? 1 : 0);
             String text = String.format(
                     Locale.ROOT,
-                    "%d voting node%s left, of which %d answer%s and %d must.",
+                    "%d voter%s left, of which %d %s reachable. The quorum is %d.",
                     voters,
                     voters == 1 ? " is" : "s are",
                     left,
@@ -130,34 +130,34 @@ final class Previews {
                     needed);
             if (left >= needed) {
                 if (left == needed) {
-                    checks.warn(text + " If one of them fails, writes stop.");
+                    checks.warn(text + " If one more voter fails, writes stop.");
                 } else {
                     checks.ok(text);
                 }
             } else if (force && voters > 0) {
-                checks.warn(text + " Writes stop until more do.");
+                checks.warn(text + " Writes stop until a quorum is reachable.");
             } else {
                 checks.error(text);
             }
         } else {
-            checks.ok(node.id() + " does not vote.");
+            checks.ok(node.id() + " is not a voter.");
         }
         if (node.id().equals(now.leader())) {
-            checks.warn(node.id() + " leads: another node takes over first.");
+            checks.warn(node.id() + " is the leader, so another node will take over first.");
         }
         if (alive) {
-            checks.warn(clients(node) + " connected and cannot read or write there any more.");
+            checks.warn(clients(node) + " connected and will lose access through this node.");
         }
-        return checks.ok("The files of " + node.id() + " stay.").build();
+        return checks.ok("The files of " + node.id() + " will not be deleted.").build();
     }
 
     static Preview reseed(ClusterView now, NodeView node) {
         Preview.Builder checks = new Preview.Builder();
         if (node.id().equals(now.leader())) {
-            return checks.error(node.id() + " leads. Switch over first.").build();
+            return checks.error(node.id() + " is the leader. Switch over first.").build();
         }
         if (node.state().equals(NodeView.UNREACHABLE)) {
-            return checks.error(node.id() + " does not answer" + because(node) + ".")
+            return checks.error(node.id() + " is unreachable" + because(node) + ".")
                     .build();
         }
         if (node.kind().equals("witness")) {
@@ -165,13 +165,13 @@ final class Previews {
         }
         List<NodeView> others = serving(now, node);
         if (others.isEmpty()) {
-            return checks.error("No other node can give a copy.").build();
+            return checks.error("No other node can provide a snapshot.").build();
         }
         NodeView.Disk disk = others.get(0).disk();
         Long bytes = disk == null ? null : disk.dataBytes();
         return checks.ok((bytes == null ? "All data" : String.format(Locale.ROOT, "About %.1f GB", bytes / 1e9))
-                        + " are copied from another node. Writes continue.")
-                .warn("Until then " + node.id() + " answers no reads: " + clients(node) + " connected.")
+                        + " will be copied from another node. Writes continue.")
+                .warn("During the reseed, " + node.id() + " serves no reads: " + clients(node) + " connected.")
                 .build();
     }
 

@@ -109,10 +109,10 @@ public final class SettingsEndpoints implements EndpointGroup {
                 service.changedBy(values, Long.parseLong(monitor.view().epoch()));
         List<String> texts = new ArrayList<>();
         values.forEach((name, value) ->
-                texts.add(name + value.map(text -> " is " + text).orElse(" is as the nodes were started with")));
+                texts.add(name + value.map(text -> " is " + text).orElse(" is reset to each node's startup value")));
         if (request.dryRun()) {
             Preview.Builder checks = new Preview.Builder();
-            texts.forEach(text -> checks.ok(text + " on all nodes, at once."));
+            texts.forEach(text -> checks.ok(text + " on all nodes, effective immediately."));
             return Response.json(checks.build());
         }
         service.take(next);
@@ -138,13 +138,13 @@ public final class SettingsEndpoints implements EndpointGroup {
     private static Map<String, Optional<String>> values(JsonNode body) {
         if (!body.isObject() || body.isEmpty()) {
             throw new ProblemException(
-                    Problem.badRequest("the body has no settings (expected: {\"NAME\": \"value\", …})"));
+                    Problem.badRequest("the request body contains no settings (expected: {\"NAME\": \"value\", …})"));
         }
         Map<String, Optional<String>> values = new LinkedHashMap<>();
         body.properties().forEach(field -> {
             if (field.getValue().isContainerNode()) {
                 throw new ProblemException(
-                        Problem.badRequest(field.getKey() + ": " + field.getValue() + " (expected: a text, or null)"));
+                        Problem.badRequest(field.getKey() + ": " + field.getValue() + " (expected: a string or null)"));
             }
             values.put(
                     field.getKey(),

@@ -35,7 +35,7 @@ record SourceCheck(
                 crossSite.check(exchange);
             } else if (!others.test(source)) {
                 throw new ProblemException(
-                        Problem.forbidden("The address " + source.getHostAddress() + " may not use this node.")
+                        Problem.forbidden("The address " + source.getHostAddress() + " is not allowed to connect to this node.")
                                 .withRemedy("Add the address to the setting ALLOWED_CLIENTS."));
             } else if (requireTls && !exchange.getRequestScheme().equals("https")) {
                 upgrade(exchange);

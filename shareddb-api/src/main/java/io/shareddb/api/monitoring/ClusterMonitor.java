@@ -81,7 +81,7 @@ public final class ClusterMonitor implements AutoCloseable {
             boolean silent = isSilent();
             return report.operations().stream()
                     .map(operation -> silent && operation.running()
-                            ? operation.at("The node that does this does not answer")
+                            ? operation.at("The node that runs this operation is unreachable")
                             : operation)
                     .toList();
         }
@@ -144,7 +144,7 @@ public final class ClusterMonitor implements AutoCloseable {
         try {
             thread.execute(() -> happened("node", level, name(nodes.own()), text, detail));
         } catch (RejectedExecutionException e) {
-            log.debug("not recorded, because the node stops: {}", text);
+            log.debug("event not recorded because the node is shutting down: {}", text);
         }
     }
 
@@ -169,7 +169,7 @@ public final class ClusterMonitor implements AutoCloseable {
                 stream.publish(status(now));
             }
         } catch (RuntimeException e) {
-            log.warn("cannot look at the cluster", e);
+            log.warn("cannot poll the cluster state", e);
         }
     }
 
@@ -281,7 +281,7 @@ public final class ClusterMonitor implements AutoCloseable {
                     .filter(operation -> !known.contains(operation))
                     .forEach(operation -> stream.publish(Message.of("operation", operation, null, false)));
         } catch (IOException | RuntimeException e) {
-            log.debug("{} told what this version does not understand: {}", node, e.toString());
+            log.debug("{} sent a report that this version cannot parse: {}", node, e.toString());
         }
     }
 

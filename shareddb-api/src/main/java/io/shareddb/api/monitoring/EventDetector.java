@@ -27,7 +27,7 @@ final class EventDetector {
     /** So long the others may take to say what they knew. */
     private static final Duration NOTES = Duration.ofSeconds(3);
 
-    private static final String NO_ANSWER = "does not answer";
+    private static final String NO_ANSWER = "is unreachable";
 
     private final EventLog log;
     private final Clock clock;
@@ -123,12 +123,12 @@ final class EventDetector {
     private boolean began(NodeView node) {
         switch (node.state()) {
             case "DRAINING" -> tell("node", "info", node.id(), node.id() + " is drained", node.reason());
-            case "FAILED" -> tell("node", "error", node.id(), node.id() + " needs help", node.reason());
+            case "FAILED" -> tell("node", "error", node.id(), node.id() + " has failed", node.reason());
             case "STARTING" -> {
                 if (!started || node.reason().isEmpty()) {
                     return false;
                 }
-                tell("node", "warn", node.id(), node.id() + " does not follow", node.reason());
+                tell("node", "warn", node.id(), node.id() + " is not replicating", node.reason());
             }
             default -> {
                 return false;
@@ -141,8 +141,8 @@ final class EventDetector {
         String took = seconds(Duration.between(before.since(), at));
         switch (before.state()) {
             case "DRAINING" ->
-                tell("node", "info", node.id(), node.id() + " is back in service", "It was drained for " + took + ".");
-            default -> tell("node", "info", node.id(), node.id() + " is well again", "After " + took + ".");
+                tell("node", "info", node.id(), node.id() + " is back in service", "The node was drained for " + took + ".");
+            default -> tell("node", "info", node.id(), node.id() + " recovered", "Recovery took " + took + ".");
         }
     }
 
@@ -162,14 +162,14 @@ final class EventDetector {
         switch (DiskLevel.valueOf(level)) {
             case OK -> {
                 if (before != null) {
-                    tell("disk", "info", own.id(), "The disk of " + own.id() + " has room again", free);
+                    tell("disk", "info", own.id(), "The disk of " + own.id() + " has enough free space again", free);
                 }
             }
             case WARN -> tell("disk", "warn", own.id(), "The disk of " + own.id() + " is nearly full", free);
             case REFUSE ->
-                tell("disk", "error", own.id(), "The disk of " + own.id() + " is full: it takes no writes", free);
+                tell("disk", "error", own.id(), "The disk of " + own.id() + " is full, so the node refuses writes", free);
             case FAILED ->
-                tell("disk", "error", own.id(), "The disk of " + own.id() + " cannot be written", own.reason());
+                tell("disk", "error", own.id(), "The disk of " + own.id() + " is not writable", own.reason());
         }
     }
 
@@ -198,7 +198,7 @@ final class EventDetector {
             missing |= answers && note == null;
             votes.add(
                     note == null
-                            ? new Vote(node.id(), null, answers ? "has not heard of it yet" : "did not answer")
+                            ? new Vote(node.id(), null, answers ? "has not seen the leader change yet" : "did not respond")
                             : new Vote(node.id(), String.valueOf(note.seq()), note.text()));
         }
         if (missing && Duration.between(opened, clock.instant()).compareTo(NOTES) < 0) {
@@ -216,7 +216,7 @@ final class EventDetector {
                 .findFirst();
         String trouble = former == null || !change.formerState().isEmpty()
                 ? change.formerState()
-                : now.node(former).map(node -> trouble(node, change.at())).orElse("is no member any more");
+                : now.node(former).map(node -> trouble(node, change.at())).orElse("is no longer a member");
         String why;
         String level = "info";
         if (former == null) {
@@ -227,14 +227,13 @@ final class EventDetector {
         } else if (order.isPresent()) {
             why = " (" + order.get().kind() + " from " + former + ")";
         } else if (trouble.isEmpty()) {
-            why = " after " + former + " handed over or lost its majority";
+            why = " after " + former + " stepped down or lost its quorum";
         } else {
             why = " (" + former + " " + trouble + ")";
             level = trouble.equals(NodeView.STOPS) || trouble.equals(NodeView.WAS_STOPPED) ? "info" : "error";
         }
         String detail =
-                order.map(operation -> "Requested by " + operation.by() + ". ").orElse("") + "It took writes "
-                        + Duration.between(change.at(), opened).toMillis() + " ms after its election.";
+                order.map(operation -> "Requested by " + operation.by() + ". ").orElse("") + "The new leader accepted writes " + Duration.between(change.at(), opened).toMillis() + " ms after its election.";
         tell("leader", level, own.id(), own.id() + " became the leader" + why, detail, opened, votes);
     }
 
@@ -255,7 +254,7 @@ final class EventDetector {
         }
         String started = former.startedAt();
         if (started != null && Instant.parse(started).isAfter(changed.minusSeconds(2))) {
-            return "ended and was started again";
+            return "was restarted";
         }
         return former.serves() || former.reason().isEmpty() ? "" : "says: " + former.reason();
     }
@@ -271,7 +270,7 @@ final class EventDetector {
             if (gone && node.ageSeconds() > PASSING.toSeconds() && absent.add(node.id())) {
                 tell("node", "error", node.id(), node.id() + " " + NO_ANSWER, node.reason());
             } else if (!gone && absent.remove(node.id())) {
-                tell("node", "info", node.id(), node.id() + " answers again", "");
+                tell("node", "info", node.id(), node.id() + " is reachable again", "");
             }
         }
         Set<String> before = members;
@@ -284,7 +283,7 @@ final class EventDetector {
             for (String node : before) {
                 if (!present.contains(node)) {
                     absent.remove(node);
-                    tell("node", "info", node, node + " is no member any more", "");
+                    tell("node", "info", node, node + " left the cluster", "");
                 }
             }
         }

@@ -61,7 +61,7 @@ final class EventLog {
                 parse(line).ifPresent(this::keep);
             }
         } catch (IOException e) {
-            log.warn("the history of events cannot be read: {}", e.toString());
+            log.warn("cannot read the event history: {}", e.toString());
         }
     }
 
@@ -119,7 +119,7 @@ final class EventLog {
             writable = true;
         } catch (IOException e) {
             if (writable) {
-                log.warn("events are kept in memory alone: {}", e.toString());
+                log.warn("cannot save events to disk, keeping them in memory: {}", e.toString());
             }
             writable = false;
         }

@@ -66,7 +66,7 @@ final class EventStream implements HttpHandler {
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
         if (clients.size() >= MAX_CLIENTS) {
-            throw new ProblemException(Problem.busy(MAX_CLIENTS + " clients listen already"));
+            throw new ProblemException(Problem.busy(MAX_CLIENTS + " clients are already reading the event stream"));
         }
         connections.handleRequest(exchange);
     }
@@ -105,11 +105,11 @@ final class EventStream implements HttpHandler {
         }
 
         private void hangUp() {
-            log.debug("a client does not read its events");
+            log.debug("disconnecting a client that does not read the event stream");
             try {
                 connection.close();
             } catch (IOException e) {
-                log.debug("closing a stream of events: {}", e.toString());
+                log.debug("closing an event stream: {}", e.toString());
             }
         }
 

@@ -25,7 +25,7 @@ public record Health(String level, String sentence, String advice) {
             remark(node, remarks);
         }
         if (dataDiffer) {
-            remarks.add("the self-check found different data (see shareddb check --last)");
+            remarks.add("the self-check found differences (see shareddb cluster check --last)");
         }
         long healthy = nodes.stream().filter(NodeView::healthy).count();
         boolean writes = nodes.stream().anyMatch(node -> node.role().equals("leader"));
@@ -38,13 +38,13 @@ public record Health(String level, String sentence, String advice) {
             return new Health(
                     "error",
                     sentence + "; " + NodeStatus.LOCKED_OUT,
-                    "Run shareddb reset-password on the machine of a node.");
+                    "Run shareddb account reset-password on the machine of any node.");
         }
         if (leaderSays(nodes, NodeStatus.RESTORING)) {
             return new Health(
                     "error",
                     sentence + "; " + NodeStatus.RESTORING,
-                    "Writes go on when it is done. shareddb operations and the leader's log show what it waits for.");
+                    "Writes resume when the restore completes. For its progress, see shareddb operation" + " list and the leader's log.");
         }
         String level = writes ? remarks.isEmpty() ? "ok" : "warn" : "error";
         return new Health(level, sentence, advice(writes, quorum));
@@ -59,17 +59,16 @@ public record Health(String level, String sentence, String advice) {
         long behind = node.lagTransactions() == null ? 0 : node.lagTransactions();
         double seconds = node.lagSeconds() == null ? 0 : node.lagSeconds();
         switch (node.state()) {
-            case NodeView.UNREACHABLE -> remarks.add(node.id() + " does not answer");
+            case NodeView.UNREACHABLE -> remarks.add(node.id() + " is unreachable");
             case "STARTING" -> remarks.add(node.id() + " is starting");
             case "RESEEDING" ->
-                remarks.add(node.id() + " gets a copy of the data"
-                        + (node.copyPercent() == null
+                remarks.add(node.id() + " is reseeding" + (node.copyPercent() == null
                                 ? ""
                                 : String.format(Locale.ROOT, " (%.0f%%)", node.copyPercent())));
-            case "STALLED" -> remarks.add(node.id() + " does not apply transactions");
+            case "STALLED" -> remarks.add(node.id() + " is not applying transactions");
             case "DRAINING" -> remarks.add(node.id() + " is drained");
             case "STOPPED" -> remarks.add(node.id() + " is stopped");
-            case "FAILED" -> remarks.add(node.id() + " needs help");
+            case "FAILED" -> remarks.add(node.id() + " has failed");
             default -> {
                 if (!"witness".equals(node.kind()) && (behind >= NOTABLE_TRANSACTIONS || seconds >= NOTABLE_SECONDS)) {
                     remarks.add(String.format(Locale.ROOT, "%s is %,d transactions behind", node.id(), behind));
@@ -81,24 +80,23 @@ public record Health(String level, String sentence, String advice) {
                 && !node.state().equals(NodeView.UNREACHABLE)
                 && !disk.level().equals(DiskLevel.OK.name())) {
             remarks.add("the disk of " + node.id()
-                    + (disk.level().equals(DiskLevel.FAILED.name()) ? " fails" : " is nearly full"));
+                    + (disk.level().equals(DiskLevel.FAILED.name()) ? " has failed" : " is nearly full"));
         }
     }
 
     private static String advice(boolean writes, Quorum quorum) {
         if (!writes) {
             return quorum.alive() < quorum.needed()
-                    ? "Writes need " + quorum.needed() + " of " + quorum.voters() + " voting nodes, and "
-                            + quorum.alive() + (quorum.alive() == 1 ? " answers." : " answer.")
-                    : "Writes wait until a leader takes over, which takes some seconds at most.";
+                    ? "Writes need " + quorum.needed() + " of " + quorum.voters() + " voters, and " + quorum.alive() + (quorum.alive() == 1 ? " is reachable." : " are reachable.")
+                    : "Writes wait until a new leader is elected, which takes a few seconds.";
         }
         return switch (quorum.canLose()) {
             case 0 ->
                 quorum.voters() == 1
-                        ? "The cluster has one voting node: if it fails, the database is down."
-                        : "If another voting node fails, writes stop.";
-            case 1 -> "One voting node may fail without an outage.";
-            default -> quorum.canLose() + " voting nodes may fail without an outage.";
+                        ? "The cluster has one voter. If it fails, the database is unavailable."
+                        : "If another voter fails, writes stop.";
+            case 1 -> "One voter can fail without an outage.";
+            default -> quorum.canLose() + " voters can fail without an outage.";
         };
     }
 }

@@ -87,17 +87,17 @@ final class LeadershipWatch implements Consumer<RoleView> {
         Instant lost = lostAt;
         String saw;
         if (former == null) {
-            saw = "knew of no leader before";
+            saw = "had no leader before";
         } else if (former.equals(own())) {
-            saw = now.equals(own()) ? "led before" : "led before and hands over";
+            saw = now.equals(own()) ? "was the leader" : "was the leader and is stepping down";
         } else {
             String how = formerState == null || formerState.isEmpty() ? "" : " (" + formerState + ")";
             long millis = lost == null ? 0 : at.toEpochMilli() - lost.toEpochMilli();
             saw = "followed " + NodeNames.of(state).of(former) + how
-                    + (millis > 0 ? "; knew of no leader for " + millis + " ms" : "");
+                    + (millis > 0 ? "; had no leader for " + millis + " ms" : "");
         }
         LeadershipNote note = new LeadershipNote(
-                epoch, state.status().committedSeq(), saw + (now.equals(own()) ? "; takes over" : ""));
+                epoch, state.status().committedSeq(), saw + (now.equals(own()) ? "; is taking over" : ""));
         Change change = new Change(now, former, formerState == null ? "" : formerState, at, null, note);
         former = now;
         formerState = null;
@@ -115,7 +115,7 @@ final class LeadershipWatch implements Consumer<RoleView> {
 
     private static String describe(PeerStatus peer) {
         if (!peer.reachable()) {
-            return "does not answer";
+            return "is unreachable";
         }
         return peer.lastKnown() == null ? "" : peer.lastKnown().reason();
     }

@@ -107,7 +107,7 @@ public final class MonitoringEndpoints implements EndpointGroup {
                     };
             return Math.min(Long.parseLong(matcher.group(1)) * unit, DAY_SECONDS);
         }
-        throw new ProblemException(Problem.badRequest("range: " + range + " (expected: for example 15m, 1h or 24h)"));
+        throw new ProblemException(Problem.badRequest("range: " + range + " (expected: a duration such as 15m, 1h or 24h)"));
     }
 
     /** What the node knows that has watched for longest; nothing if none answers. */
@@ -125,7 +125,7 @@ public final class MonitoringEndpoints implements EndpointGroup {
                         points(answer.get(ANSWER_SECONDS, TimeUnit.SECONDS).json(), from);
                 most = points.size() > most.size() ? points : most;
             } catch (ExecutionException | TimeoutException | IOException e) {
-                log.debug("no figures of another node: {}", e.toString()); // the charts begin later
+                log.debug("cannot get the metrics history from another node: {}", e.toString()); // the charts begin later
             }
         }
         return most;

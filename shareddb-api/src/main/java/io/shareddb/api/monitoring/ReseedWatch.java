@@ -41,7 +41,7 @@ final class ReseedWatch implements Consumer<RoleView> {
         } else if (since != null && !reseeding && view.readable()) {
             began = null;
             String took = EventDetector.seconds(Duration.between(since, clock.instant()));
-            listener.happened("info", node + " was reseeded", "Took " + took + ". Reason: " + reason);
+            listener.happened("info", node + " was reseeded", "The reseed took " + took + ". Reason: " + reason);
         }
     }
 }

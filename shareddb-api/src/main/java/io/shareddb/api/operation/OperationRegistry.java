@@ -96,7 +96,7 @@ public final class OperationRegistry implements AutoCloseable {
                 run.thread = threads.submit(run);
             } catch (RejectedExecutionException e) {
                 throw new ProblemException(
-                        Problem.busy(MAX_RUNNING + " operations run already").withRemedy("Wait for one of them."));
+                        Problem.busy(MAX_RUNNING + " operations are already running").withRemedy("Wait for an operation to finish."));
             }
             runs.put(run.id, run);
         }
@@ -185,7 +185,7 @@ public final class OperationRegistry implements AutoCloseable {
 
         @Override
         public void run() {
-            log.info("operation {} starts: {} by={}", id, order.title(), order.by());
+            log.info("operation {} started: {} by={}", id, order.title(), order.by());
             try {
                 Object result = task.run(this);
                 end(Operation.DONE, result, null);
@@ -212,7 +212,7 @@ public final class OperationRegistry implements AutoCloseable {
                 return Problem.unavailable(text);
             }
             log.error("operation {} failed", id, e);
-            return Problem.internal("the operation failed, this node's log says why");
+            return Problem.internal("the operation failed; see this node's log for the cause");
         }
 
         private void end(String state, @Nullable Object result, @Nullable Problem problem) {
@@ -305,7 +305,7 @@ public final class OperationRegistry implements AutoCloseable {
                 }
                 if (!now.cancellable()) {
                     throw new ProblemException(Problem.conflict(
-                            order.title() + " cannot be cancelled while it is at this: " + now.phase()));
+                            order.title() + " cannot be cancelled in this phase: " + now.phase()));
                 }
                 if (running != null) {
                     running.cancel(true);

@@ -47,7 +47,7 @@ public final class RepeatedTask {
             Thread.currentThread().interrupt();
         } catch (IOException | RuntimeException e) {
             if (!executor.isShutdown() && !e.toString().equals(lastFailure)) {
-                log.warn("cannot {} for now: {}", purpose, e.toString());
+                log.warn("cannot {}, will retry: {}", purpose, e.toString());
             }
             lastFailure = e.toString();
         }

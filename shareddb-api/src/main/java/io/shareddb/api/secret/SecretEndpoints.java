@@ -64,9 +64,8 @@ public final class SecretEndpoints implements EndpointGroup {
         if (!byAddress && !caller.scope().includes(Scope.SECRETS)) {
             throw new ProblemException(
                     caller.scope() == Scope.NONE
-                            ? Problem.unauthorized("secrets need a token for secrets, or an administrator")
-                            : Problem.forbidden(caller.name() + " may not read secrets (needed: a token with the scope"
-                                    + " secrets, or an administrator)"));
+                            ? Problem.unauthorized("reading secrets requires an administrator or an API token with the scope secrets")
+                            : Problem.forbidden(caller.name() + " is not allowed to read secrets (needed: an API token with the scope secrets, or an" + " administrator)"));
         }
         String name = name(request);
         int version = request.query("version", 0, 1, Integer.MAX_VALUE);
@@ -77,7 +76,7 @@ public final class SecretEndpoints implements EndpointGroup {
 
     private static ProblemException missing(String name) {
         return new ProblemException(new Problem(
-                404, "no-such-secret", "There is no such secret", name + " does not exist, or not in this version"));
+                404, "no-such-secret", "The secret does not exist", name + " or the requested version does not exist"));
     }
 
     private Response write(Request request) {
@@ -88,7 +87,7 @@ public final class SecretEndpoints implements EndpointGroup {
                     Problem.badRequest("value (expected: a string of at most " + MAX_CHARACTERS + " characters)"));
         }
         if (request.dryRun()) {
-            return Preview.allowing("The secret " + name + (exists(name) ? " gets a new version." : " is created."));
+            return Preview.allowing("The secret " + name + (exists(name) ? " will get a new version." : " will be created."));
         }
         int version = secrets.put(name, value.textValue(), request.caller().name());
         return Response.json(Map.of("name", name, "version", version));
@@ -101,7 +100,7 @@ public final class SecretEndpoints implements EndpointGroup {
             throw missing(name);
         }
         return request.dryRun()
-                ? Preview.allowing("All versions of the secret " + name + " are deleted.")
+                ? Preview.allowing("All versions of the secret " + name + " will be deleted.")
                 : Response.nothing();
     }
 

@@ -98,8 +98,8 @@ public final class SecretStore {
                         500,
                         "secret-unreadable",
                         "The secret cannot be decrypted",
-                        name + " was encrypted with another CLUSTER_SECRET than this node's",
-                        "set CLUSTER_SECRET_PREVIOUS to the one before, or store the secret again")));
+                        name + " was encrypted with a different CLUSTER_SECRET",
+                        "set CLUSTER_SECRET_PREVIOUS to the previous cluster secret, or store the secret again")));
         long now = clock.millis();
         if (now - row.readMillis() > NOTE_READ_MILLIS) {
             noteRead(row, reader, now);

@@ -96,7 +96,7 @@ public final class ClusterTables implements AutoCloseable {
             try {
                 write(work);
             } catch (ProblemException e) {
-                log.debug("not noted: {}", e.getMessage());
+                log.debug("cannot record the time of last use: {}", e.getMessage());
             }
         });
     }
@@ -198,7 +198,7 @@ public final class ClusterTables implements AutoCloseable {
         return new ProblemException(new Problem(
                 503,
                 "database-unavailable",
-                "The database does not answer now",
+                "The database is unavailable",
                 "error " + e.getErrorCode() + ": " + e.getMessage(),
                 "try again in a moment"));
     }

@@ -24,7 +24,7 @@ public record DurationMetrics(TimingsSource timings, StatementStatistics statist
     MetricSnapshot commitStages() {
         SummarySnapshot.Builder summary = SummarySnapshot.builder()
                 .name("shareddb_commit_stage_seconds")
-                .help("Stages of a commit since the start");
+                .help("Duration of each commit stage since the node started");
         timings.timings().forEach((stage, histogram) -> summary.dataPoint(stage(stage, histogram)));
         return summary.build();
     }
@@ -46,7 +46,7 @@ public record DurationMetrics(TimingsSource timings, StatementStatistics statist
     MetricSnapshot statements() {
         HistogramSnapshot.Builder histogram = HistogramSnapshot.builder()
                 .name("shareddb_statement_seconds")
-                .help("Statements of this node's clients, from their arrival to the end of the answer");
+                .help("Duration of client statements, from arrival to the end of the response");
         for (boolean leader : new boolean[] {true, false}) {
             Totals totals = statistics.all(leader);
             histogram.dataPoint(HistogramSnapshot.HistogramDataPointSnapshot.builder()
@@ -61,7 +61,7 @@ public record DurationMetrics(TimingsSource timings, StatementStatistics statist
     MetricSnapshot errors() {
         CounterSnapshot.Builder counter = CounterSnapshot.builder()
                 .name("shareddb_statement_errors")
-                .help("Those of them that were answered with an error");
+                .help("Client statements that returned an error");
         for (boolean leader : new boolean[] {true, false}) {
             counter.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
                     .labels(executedBy(leader))

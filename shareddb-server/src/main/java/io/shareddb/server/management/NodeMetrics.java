@@ -126,25 +126,25 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     private void node() {
-        status("committed.seq", "Last transaction known to be committed", "", NodeStatus::committedSeq);
-        status("applied.seq", "Last transaction that the engine holds", "", NodeStatus::appliedSeq);
+        status("committed.seq", "Sequence number of the last committed transaction known to this node", "", NodeStatus::committedSeq);
+        status("applied.seq", "Sequence number of the last transaction applied to the engine", "", NodeStatus::appliedSeq);
         status(
                 "lag.transactions",
-                "Committed transactions that the engine lacks",
+                "Committed transactions that the engine has not applied yet",
                 "",
                 status -> Math.max(0, status.committedSeq() - status.appliedSeq()));
-        status("lag", "Age of the oldest transaction that the engine lacks", "seconds", NodeStatus::lagSeconds);
+        status("lag", "Age of the oldest transaction that the engine has not applied yet", "seconds", NodeStatus::lagSeconds);
         status(
                 "epoch",
-                "Epoch that the node leads in or follows; grows with each change of the leader",
+                "Current epoch, which increases with every leader change",
                 "",
                 NodeStatus::epoch);
-        status("writable", "1: this node takes writes", "", status -> status.writable() ? 1 : 0);
-        status("readable", "1: this node answers reads", "", status -> status.readable() ? 1 : 0);
-        status("leader.known", "1: this node knows a leader", "", status -> status.leader() == null ? 0 : 1);
+        status("writable", "1 if this node accepts writes, otherwise 0", "", status -> status.writable() ? 1 : 0);
+        status("readable", "1 if this node serves reads, otherwise 0", "", status -> status.readable() ? 1 : 0);
+        status("leader.known", "1 if this node knows the leader, otherwise 0", "", status -> status.leader() == null ? 0 : 1);
         status(
                 "copy.ratio",
-                "Share of the copy that the engine gets which is loaded; 0 while it gets none",
+                "Progress of the current reseed from 0 to 1, or 0 if none is running",
                 "",
                 status -> {
                     Double percent = status.copyPercent();
@@ -152,19 +152,19 @@ public final class NodeMetrics implements AutoCloseable {
                 });
         gauge(
                 "members",
-                "Nodes of the cluster, with this one",
+                "Nodes in the cluster, including this node",
                 "",
                 figures -> figures.peers().size() + 1.0);
         gauge(
                 "members.reachable",
-                "Nodes of the cluster that this one reaches, with itself",
+                "Nodes that this node can reach, including itself",
                 "",
                 figures -> 1.0
                         + figures.peers().stream().filter(PeerStatus::reachable).count());
         for (NodeState state : NodeState.values()) {
             gauge(
                     "state",
-                    "1 for the state that the node is in",
+                    "1 for the current state of the node, otherwise 0",
                     "",
                     Tags.of("state", state.name()),
                     figures -> figures.status().state() == state ? 1 : 0);
@@ -172,13 +172,13 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     private void disk() {
-        disk("disk.free", "What the data directory's disk has left", DiskStatus::freeBytes);
+        disk("disk.free", "Free space on the disk of the data directory", DiskStatus::freeBytes);
         disk("disk.size", "Size of the data directory's disk", DiskStatus::totalBytes);
-        disk("log.size", "Size of the replicated log's files", DiskStatus::logBytes);
+        disk("log.size", "Size of the Raft log files", DiskStatus::logBytes);
         for (DiskLevel level : DiskLevel.values()) {
             gauge(
                     "disk.level",
-                    "1 for how the data directory's disk is",
+                    "1 for the current level of the data directory's disk, otherwise 0",
                     "",
                     Tags.of("level", level.name()),
                     figures -> {
@@ -196,26 +196,26 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     private void proxy() {
-        gauge("proxy.sessions", "Clients that are connected", "", figures -> sources.sessions()
+        gauge("proxy.sessions", "Open client sessions", "", figures -> sources.sessions()
                 .get());
-        proxy("connections", "Clients that connected", ProxyMetrics.Counters::connections);
+        proxy("connections", "Client connections since the node started", ProxyMetrics.Counters::connections);
         proxy(
                 "refused.connections",
-                "Clients turned away for their address or a limit",
+                "Connections refused because of their address or a connection limit",
                 ProxyMetrics.Counters::refused);
-        proxy("denied.logins", "Clients with a wrong name or password", ProxyMetrics.Counters::deniedLogins);
-        proxy("idle.cut", "Clients hung up on since they asked for nothing", ProxyMetrics.Counters::idleCuts);
+        proxy("denied.logins", "Logins denied because of a wrong user name or password", ProxyMetrics.Counters::deniedLogins);
+        proxy("idle.cut", "Sessions closed by the idle timeout", ProxyMetrics.Counters::idleCuts);
         proxy(
                 "slow.readers.cut",
-                "Clients hung up on since they did not take their answers",
+                "Sessions closed because the client did not read its results",
                 ProxyMetrics.Counters::slowReaders);
         proxy(
                 "engine.connections.given.back",
-                "Times that an idle session gave its connections back",
+                "Times that an idle session released its engine connections",
                 ProxyMetrics.Counters::rests);
         proxy(
                 "engine.connections.reused",
-                "Connections to engines that a session took over from another",
+                "Engine connections reused by another session",
                 ProxyMetrics.Counters::reused);
         proxy(
                 "rerouted.statements",
@@ -223,30 +223,30 @@ public final class NodeMetrics implements AutoCloseable {
                 ProxyMetrics.Counters::rerouted);
         proxy(
                 "read.waits",
-                "Reads that waited until this node's engine had what they must see",
+                "Reads that waited for this node's engine to catch up",
                 ProxyMetrics.Counters::ownWriteWaits);
         proxy(
                 "read.wait.timeouts",
-                "Those of them that went to the leader instead",
+                "Reads sent to the leader because the wait for this node's engine timed out",
                 ProxyMetrics.Counters::ownWriteTimeouts);
-        proxy("held.commits", "Commits whose answer waited for the log", ProxyMetrics.Counters::heldOks);
+        proxy("held.commits", "Commits whose response was held until the Raft log committed them", ProxyMetrics.Counters::heldOks);
         proxy(
                 "unknown.outcomes",
-                "Clients told that nobody knows whether their commit succeeded",
+                "Commits reported to the client with an unknown outcome",
                 ProxyMetrics.Counters::unknownOutcomes);
         proxy(
                 "rollbacks",
-                "Clients whose transaction was rolled back since a leader was lost",
+                "Transactions rolled back because the leader was lost",
                 ProxyMetrics.Counters::rollbacks);
-        proxy("leader.timeouts", "Statements that found no leader in time", ProxyMetrics.Counters::leaderTimeouts);
+        proxy("leader.timeouts", "Statements that timed out waiting for a leader", ProxyMetrics.Counters::leaderTimeouts);
         proxy(
                 "retried.statements",
-                "Statements sent again, which the first try had not executed",
+                "Statements retried because the first attempt did not execute them",
                 ProxyMetrics.Counters::retried);
         for (SessionPin.Reason reason : SessionPin.Reason.values()) {
             counter(
                     "proxy.tied.sessions",
-                    "Sessions that became tied to the leader, by what tied them first",
+                    "Sessions pinned to the leader, by the first reason",
                     "",
                     Tags.of("reason", reason.label()),
                     figures -> figures.ties().getOrDefault(reason, 0L));
@@ -260,7 +260,7 @@ public final class NodeMetrics implements AutoCloseable {
     private void engine() {
         gauge(
                 "engine.up",
-                "1: this node's engine answers",
+                "1 if this node's engine responds, otherwise 0",
                 "",
                 figures -> figures.engine().isEmpty() ? 0 : 1);
         for (EngineStatus status : EngineStatus.values()) {

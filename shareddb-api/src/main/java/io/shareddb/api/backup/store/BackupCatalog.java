@@ -77,7 +77,7 @@ public record BackupCatalog(
                 .orElseThrow(() -> new ProblemException(new Problem(
                         404,
                         "no-such-backup",
-                        "There is no backup " + wanted,
+                        "Backup " + wanted + " does not exist",
                         ("shareddb backup list shows all backups. " + String.join(" ", listing.warnings())).strip())));
     }
 

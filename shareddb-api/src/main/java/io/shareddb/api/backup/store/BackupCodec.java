@@ -146,13 +146,13 @@ public final class BackupCodec {
                         new BcPBEDataDecryptorFactory(key.toCharArray(), new BcPGPDigestCalculatorProvider()));
                 return checked(literal(clear), () -> {
                     if (!data.verify()) {
-                        throw new PGPException("its integrity check failed");
+                        throw new PGPException("the integrity check failed");
                     }
                 });
             }
             throw new IOException("the file is encrypted, and this node has no BACKUP_KEY");
         } catch (PGPException | RuntimeException e) {
-            throw new IOException("the file is encrypted with another key than BACKUP_KEY, or it is damaged", e);
+            throw new IOException("the file is damaged or was encrypted with a key other than BACKUP_KEY", e);
         }
     }
 
@@ -164,7 +164,7 @@ public final class BackupCodec {
         if (packet instanceof PGPLiteralData literal) {
             return literal.getInputStream();
         }
-        throw new PGPException("it holds no data");
+        throw new PGPException("the file contains no data");
     }
 
     private interface Check {

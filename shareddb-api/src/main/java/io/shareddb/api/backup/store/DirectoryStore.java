@@ -80,7 +80,7 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
             return Optional.of(Backup.parse(Files.readAllBytes(manifest)).withoutTables())
                     .filter(backup -> Files.exists(file(backup)));
         } catch (IOException e) {
-            log.warn("{} is not listed: {}", manifest, e.toString());
+            log.warn("skipping the unreadable backup manifest {}: {}", manifest, e.toString());
             return Optional.empty();
         }
     }

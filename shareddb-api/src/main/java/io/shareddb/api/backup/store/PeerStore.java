@@ -51,7 +51,7 @@ public record PeerStore(String name, NodeId node, NodeRequests nodes) implements
             }
             return answer.body();
         } catch (CompletionException e) {
-            throw new IOException(name + " does not answer", e);
+            throw new IOException(name + " is unreachable", e);
         }
     }
 }

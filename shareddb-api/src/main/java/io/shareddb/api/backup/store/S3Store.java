@@ -71,7 +71,7 @@ public final class S3Store implements BackupStore {
     public void add(Backup backup, Path file, Workspace workspace) throws IOException {
         long partBytes = Math.max(MIN_PART_BYTES, backup.bytes() / MAX_PARTS + 1);
         if (partBytes > MAX_PART_BYTES) {
-            throw new IOException("a file of this size needs a heap of " + ((partBytes * 8) >> 20) + " MB for S3");
+            throw new IOException("uploading a file of this size to S3 requires a heap of " + ((partBytes * 8) >> 20) + " MB");
         }
         String upload = call(() -> object(backup.file())
                 .query("uploads")
@@ -82,7 +82,7 @@ public final class S3Store implements BackupStore {
         try (InputStream in = Files.newInputStream(file)) {
             StringBuilder parts = new StringBuilder("<CompleteMultipartUpload>");
             for (long at = 0; at < backup.bytes(); at += partBytes) {
-                workspace.report("uploads to " + name());
+                workspace.report("Uploading to " + name());
                 byte[] part = new byte[(int) Math.min(partBytes, backup.bytes() - at)];
                 new DataInputStream(in).readFully(part);
                 String number = String.valueOf(at / partBytes + 1);
@@ -156,7 +156,7 @@ public final class S3Store implements BackupStore {
                 Backup known = listed.get(version);
                 all.put(version, known == null ? manifest(id).withoutTables() : known);
             } catch (JsonProcessingException e) {
-                log.warn("{}{} is not listed: {}", name(), id, e.getOriginalMessage());
+                log.warn("skipping the unreadable backup manifest {}{}: {}", name(), id, e.getOriginalMessage());
             }
         }
     }

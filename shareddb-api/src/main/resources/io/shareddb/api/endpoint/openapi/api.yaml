@@ -4,35 +4,36 @@ info:
   version: "1"
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: >-
-    Any node answers for the whole cluster. Sequence numbers are strings, times are ISO 8601 in UTC, sizes are in bytes.
-    Errors are problem details (RFC 9457).
+    Every node serves the API for the whole cluster. Sequence numbers are strings, times are ISO 8601 in UTC, and
+    sizes are in bytes. Errors are problem details (RFC 9457). The field x-scope names the scope that an operation
+    requires.
 servers: [{url: /}]
 security: [{session: []}, {password: []}, {token: []}]
 paths:
   /v1/openapi.json:
     get:
-      summary: This document
+      summary: Get this OpenAPI document
       operationId: getOpenApi
       security: []
       responses:
-        "200": {description: The document, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The OpenAPI document, content: {application/json: {schema: {type: object}}}}
   /v1/timings:
     get:
-      summary: How long the stages of commits take on this node, in microseconds
+      summary: Get the durations of the commit stages on this node, in microseconds
       operationId: getTimings
       responses:
-        "200": {description: By stage, content: {application/json: {schema: {type: object}}}}
+        "200": {description: Durations by stage, content: {application/json: {schema: {type: object}}}}
   /metrics:
     get:
-      summary: This node's metrics for Prometheus
-      description: Needs a login only with METRICS_LOGIN.
+      summary: Get this node's Prometheus metrics
+      description: Requires a login with the scope read only if METRICS_LOGIN is set.
       operationId: getPrometheusMetrics
       security: []
       responses:
-        "200": {description: The text format of Prometheus, content: {text/plain: {schema: {type: string}}}}
+        "200": {description: Metrics in the Prometheus text format, content: {text/plain: {schema: {type: string}}}}
   /livez:
     get:
-      summary: Whether this node runs
+      summary: Check whether this node is running
       operationId: probeLive
       security: []
       responses:
@@ -40,7 +41,7 @@ paths:
         "503": {$ref: "#/components/responses/Probe"}
   /readyz:
     get:
-      summary: Whether this node serves clients
+      summary: Check whether this node is ready for clients
       operationId: probeReady
       security: []
       responses:
@@ -48,7 +49,7 @@ paths:
         "503": {$ref: "#/components/responses/Probe"}
   /primary:
     get:
-      summary: Whether this node takes writes
+      summary: Check whether this node accepts writes
       operationId: probePrimary
       security: []
       responses:
@@ -56,12 +57,12 @@ paths:
         "503": {$ref: "#/components/responses/Probe"}
 components:
   securitySchemes:
-    session: {type: apiKey, in: cookie, name: shareddb-session, description: "From POST /v1/login; changes need the header X-CSRF-Token as well."}
+    session: {type: apiKey, in: cookie, name: shareddb-session, description: Set by POST /v1/login. Requests that change something also require the header X-CSRF-Token.}
     password: {type: http, scheme: basic, description: A database account.}
     token: {type: http, scheme: bearer, description: An API token.}
   responses:
     Probe:
-      description: 200 for yes, 503 for no
+      description: 200 if the check passes, 503 if it fails
       content:
         application/json:
           schema:
@@ -69,7 +70,7 @@ components:
             required: [ok, state, reason]
             properties: {ok: {type: boolean}, state: {type: string}, reason: {type: string}}
     Problem:
-      description: What went wrong, and what to do about it
+      description: The error and its remedy
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
   schemas:
     Problem:
@@ -79,8 +80,8 @@ components:
       properties:
         type: {type: string, description: "urn:shareddb:CODE"}
         status: {type: integer}
-        code: {type: string, description: A name that programs can rely on.}
+        code: {type: string, description: A stable identifier for programs.}
         title: {type: string}
         detail: {type: string}
-        remedy: {type: string, description: What to do about it.}
+        remedy: {type: string, description: The suggested fix.}
     Seq: {type: string, pattern: "^[0-9]+$", description: "Sequence number of a transaction."}

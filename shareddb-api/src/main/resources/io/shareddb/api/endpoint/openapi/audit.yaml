@@ -1,14 +1,14 @@
 paths:
   /v1/audit:
     get:
-      summary: Who changed what
+      summary: List audit log entries
       operationId: listAudit
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 200}}
-        - {name: before, in: query, schema: {type: integer, minimum: 1}, description: Only entries with lower numbers.}
+        - {name: before, in: query, schema: {type: integer, minimum: 1}, description: Return only entries with a lower number.}
       responses:
         "200":
-          description: Newest first
+          description: The entries, newest first
           content:
             application/json:
               schema:
@@ -17,27 +17,27 @@ paths:
                 properties:
                   chain:
                     type: object
-                    description: Whether the log was whole when this node looked at all of it last.
+                    description: The result of this node's last full verification of the audit log.
                     required: [entries, intact, verifiedAt]
                     properties: {entries: {type: integer}, intact: {type: boolean}, verifiedAt: {type: string, format: date-time}}
                   items: {type: array, items: {$ref: "#/components/schemas/AuditEntry"}}
   /v1/audit/export:
     get:
-      summary: The whole log, for offline verification
+      summary: Export the audit log for offline verification
       operationId: exportAudit
       responses:
         "200":
           description: >-
-            Oldest first, a line for each entry: SHA-256(hash before it, line feed, entry) as hex, a blank, the entry as JSON.
-            The hash before the first entry is 64 zeros.
+            One line per entry, oldest first: SHA-256(previous hash, line feed, entry) in hex, a space, and the entry
+            as JSON. The hash before the first entry is 64 zeros.
           content: {text/plain: {schema: {type: string}}}
   /v1/audit/verify:
     post:
-      summary: Prove that nothing was removed or altered
+      summary: Verify that no audit log entry was removed or altered
       operationId: verifyAudit
       responses:
         "200":
-          description: It is whole
+          description: The audit log is intact
           content:
             application/json:
               schema:
@@ -46,7 +46,7 @@ paths:
                 properties:
                   entries: {type: integer}
                   intact: {type: boolean}
-                  hash: {type: string, description: Of the last entry; keep it to compare.}
+                  hash: {type: string, description: The hash of the last entry. Keep it for later comparison.}
                   verifiedAt: {type: string, format: date-time}
 components:
   schemas:
@@ -59,7 +59,7 @@ components:
         user: {type: string}
         address: {type: string}
         client: {type: string}
-        node: {type: string, description: The one that was asked.}
+        node: {type: string, description: The node that received the request.}
         action: {type: string}
         result: {type: string, enum: [done, refused, failed]}
         reason: {type: string}

@@ -1,11 +1,11 @@
 paths:
   /v1/backups:
     get:
-      summary: The backups of all nodes and of the bucket, and how far back the database can be restored
+      summary: List the backups on all nodes and in the bucket, and the range of point-in-time recovery
       operationId: listBackups
       responses:
         "200":
-          description: Newest first
+          description: The backups, newest first
           content:
             application/json:
               schema:
@@ -17,15 +17,17 @@ paths:
                   storage:
                     type: object
                     properties:
-                      usedBytes: {type: integer, description: Of all backups.}
-                      freeBytes: {type: integer, description: On the node that answers.}
+                      usedBytes: {type: integer, description: The total size of all backups.}
+                      freeBytes: {type: integer, description: The free space on the responding node.}
                   coverage:
                     type: [object, "null"]
-                    description: Every transaction from this one on can be restored. Null if the log reaches no backup.
+                    description: >-
+                      The earliest transaction that can be restored. Null if the transaction history reaches no
+                      backup.
                     properties: {from: {type: string}, fromSeq: {type: string}}
-                  warnings: {type: array, items: {type: string}, description: Nodes or buckets that did not answer.}
+                  warnings: {type: array, items: {type: string}, description: Nodes or buckets that did not respond.}
     post:
-      summary: Make a backup, on a follower if one is ready; the result is the backup
+      summary: Create a backup, on a follower if one is ready
       operationId: createBackup
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -35,15 +37,15 @@ paths:
               type: object
               properties:
                 name: {type: [string, "null"]}
-                node: {type: [string, "null"], description: The node that makes and keeps it.}
+                node: {type: [string, "null"], description: The node that creates and stores the backup.}
                 verify: {type: boolean}
-                scheduled: {type: boolean, description: It counts as a backup of the schedule and is subject to retention.}
+                scheduled: {type: boolean, description: "Treat the backup as scheduled, so that retention applies to it."}
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
   /v1/backups/schedule:
     put:
-      summary: Change the settings BACKUP_AT, BACKUP_KEEP and BACKUP_VERIFY
+      summary: Change the backup schedule (BACKUP_AT, BACKUP_KEEP and BACKUP_VERIFY)
       operationId: setBackupSchedule
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       requestBody:
@@ -52,18 +54,18 @@ paths:
             schema:
               type: object
               properties:
-                at: {type: string, description: "Times of day in UTC, such as 03:00 or 03:00,15:00; or off."}
+                at: {type: string, description: "Times of day in UTC, such as 03:00 or 03:00,15:00, or off."}
                 keep: {type: integer}
                 verify: {type: boolean}
       responses:
-        "200": {description: The answer of PATCH /v1/settings, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The same response as for PATCH /v1/settings, content: {application/json: {schema: {type: object}}}}
   /v1/backups/upload:
     post:
-      summary: Store a dump and check it in a scratch engine; the result is the backup
+      summary: Upload a dump as a backup and verify it in a scratch engine
       operationId: uploadBackup
       parameters:
         - {name: name, in: query, schema: {type: string}}
-        - {name: database, in: query, description: "For a dump without USE. Default: INIT_DB_NAME.", schema: {type: string}}
+        - {name: database, in: query, description: The database for a dump without USE. Defaults to INIT_DB_NAME., schema: {type: string}}
         - {$ref: "#/components/parameters/DryRun"}
       requestBody: {content: {application/octet-stream: {schema: {type: string, format: binary}}}}
       responses:
@@ -72,7 +74,7 @@ paths:
   /v1/backups/{id}:
     parameters: [{$ref: "#/components/parameters/BackupId"}]
     get:
-      summary: The manifest of a backup, with its tables
+      summary: Get the manifest of a backup, including its tables
       operationId: getBackup
       responses:
         "200": {description: The manifest, content: {application/json: {schema: {$ref: "#/components/schemas/Backup"}}}}
@@ -81,22 +83,22 @@ paths:
       operationId: deleteBackup
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
-        - {name: here, in: query, description: Only from the node that is asked., schema: {type: boolean}}
+        - {name: here, in: query, description: Delete the backup only from the node that receives the request., schema: {type: boolean}}
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
-        "204": {description: It is deleted}
+        "204": {description: The backup was deleted}
   /v1/backups/{id}/file:
     parameters: [{$ref: "#/components/parameters/BackupId"}]
     get:
-      summary: Download a backup through any node; the header Range resumes a download
+      summary: Download a backup through any node, with Range support
       operationId: downloadBackup
       responses:
         "200": {description: The file, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
-        "206": {description: A part of it, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
+        "206": {description: The requested range of the file, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
   /v1/backups/{id}/verify:
     parameters: [{$ref: "#/components/parameters/BackupId"}]
     post:
-      summary: Load a backup into a scratch engine and compare row counts and checksums; the result is the backup
+      summary: Verify a backup by loading it into a scratch engine and comparing row counts and checksums
       operationId: verifyBackup
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
@@ -127,13 +129,13 @@ components:
           type: [object, "null"]
           properties: {cluster: {type: string}, engine: {type: string}, position: {type: string}}
         database: {type: string, description: The default database of an uploaded dump.}
-        file: {type: string, description: Ends with .gpg if it is encrypted.}
+        file: {type: string, description: Ends with .gpg if the backup is encrypted.}
         bytes: {type: integer}
         sha256: {type: string}
         seconds: {type: number}
         node: {type: string}
         createdBy: {type: string}
-        locations: {type: array, items: {type: string}, description: Nodes and buckets that have it.}
+        locations: {type: array, items: {type: string}, description: The nodes and buckets that store the backup.}
         verification:
           type: object
           required: [state]

@@ -1,16 +1,17 @@
 paths:
   /v1/changes:
     get:
-      summary: Committed transactions with their row changes, in order, as a stream
+      summary: Stream committed transactions and their row changes in commit order
       description: >-
-        Each line or event is a JSON object with "type" and "seq". A transaction is "begin", then any of "schema",
-        "insert", "update", "delete", "statement" and "omitted", then "commit". "position" comes first and once a
-        second, "end" last. Resume on any node behind the last "commit" or "position".
+        Each line or event is a JSON object with "type" and "seq". A transaction consists of "begin", any number of
+        "schema", "insert", "update", "delete", "statement" and "omitted" records, and "commit". A "position" record
+        is sent first and then once a second, and "end" is sent last. You can resume on any node after the last
+        "commit" or "position".
       operationId: getChanges
       parameters:
         - name: from
           in: query
-          description: The first transaction. The next one to commit if it is absent.
+          description: The first transaction. Defaults to the next transaction that commits.
           schema: {$ref: "#/components/schemas/Seq"}
         - {name: to, in: query, description: The last transaction., schema: {$ref: "#/components/schemas/Seq"}}
         - name: tables
@@ -19,11 +20,11 @@ paths:
           schema: {type: string}
         - name: follow
           in: query
-          description: Wait for new transactions. By default, only server-sent events do.
+          description: Wait for new transactions. Defaults to true only for server-sent events.
           schema: {type: boolean}
         - name: Last-Event-ID
           in: header
-          description: The last transaction that the reader has. Overrides "from".
+          description: The last transaction that the client received. Overrides "from".
           schema: {type: string}
       responses:
         "200":

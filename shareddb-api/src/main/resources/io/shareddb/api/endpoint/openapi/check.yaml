@@ -1,8 +1,8 @@
 paths:
   /v1/check:
     post:
-      summary: Compares the data of all nodes
-      description: The result of the operation has the outcome, summary and endedAt of the report.
+      summary: Start a self-check, which compares the data of all nodes
+      description: The operation's result contains the outcome, summary and endedAt fields of the report.
       operationId: startCheck
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -16,8 +16,8 @@ paths:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
     get:
-      summary: The report of the last check
-      description: Needs the scope admin, because it shows values of rows.
+      summary: Get the report of the last self-check
+      description: Requires the scope admin because the report contains row values.
       operationId: getCheckReport
       responses:
         "200":
@@ -42,11 +42,11 @@ components:
         outcome: {type: string, enum: [equal, different, repaired, incomplete]}
         summary: {type: string}
         endedAt: {type: string}
-        seq: {type: string, description: The sequence number at which everything was compared.}
-        nodes: {type: array, items: {type: string}, description: Those that were compared.}
+        seq: {type: string, description: The sequence number at which the nodes were compared.}
+        nodes: {type: array, items: {type: string}, description: The nodes that were compared.}
         tables: {type: integer}
         rows: {type: integer, format: int64}
-        differences: {type: array, description: The first 100., items: {$ref: "#/components/schemas/CheckDifference"}}
+        differences: {type: array, description: The first 100 differences., items: {$ref: "#/components/schemas/CheckDifference"}}
         skipped:
           type: array
           description: The first 100 nodes and objects that could not be compared.
@@ -62,8 +62,8 @@ components:
         kind: {type: string, enum: [database, table, view, routine, event, account]}
         name: {type: string}
         aspect: {type: string, enum: [existence, definition, rows]}
-        seq: {type: string, description: The sequence number at which it was confirmed.}
-        majority: {type: array, items: {type: string}, description: Empty if there is none.}
+        seq: {type: string, description: The sequence number at which the difference was confirmed.}
+        majority: {type: array, items: {type: string}, description: Empty if no majority exists.}
         minority: {type: array, items: {type: string}}
         rows: {type: array, items: {$ref: "#/components/schemas/CheckRow"}}
         moreRows: {type: boolean, description: More rows differ than are listed.}
@@ -79,5 +79,5 @@ components:
             required: [node, count, values]
             properties:
               node: {type: string}
-              count: {type: integer, format: int64, description: How often the node has this row; 0 if it is missing.}
+              count: {type: integer, format: int64, description: "The number of copies of this row on the node, or 0 if the row is missing."}
               values: {type: object, additionalProperties: {type: [string, "null"]}}

@@ -1,13 +1,13 @@
 paths:
   /v1/cluster:
     get:
-      summary: The cluster and its nodes
+      summary: Get the status of the cluster and its nodes
       operationId: getCluster
       responses:
-        "200": {description: As this node sees it, content: {application/json: {schema: {$ref: "#/components/schemas/Cluster"}}}}
+        "200": {description: The cluster as seen by the responding node, content: {application/json: {schema: {$ref: "#/components/schemas/Cluster"}}}}
   /v1/cluster/switchover:
     post:
-      summary: Another node leads
+      summary: Switch over to another leader
       operationId: switchOver
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -16,18 +16,18 @@ paths:
             schema:
               type: object
               properties:
-                to: {type: [string, "null"], description: The node that should lead; null for the one that is best prepared.}
-                force: {type: boolean, description: Cut off what clients are at if they are at work without a break.}
+                to: {type: [string, "null"], description: "The new leader, or null for the most up-to-date node."}
+                force: {type: boolean, description: Abort running transactions if clients write continuously.}
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
   /v1/nodes:
     get:
-      summary: The nodes
+      summary: List the nodes
       operationId: listNodes
       responses:
         "200":
-          description: In order of name
+          description: The nodes, sorted by name
           content:
             application/json:
               schema:
@@ -35,7 +35,7 @@ paths:
                 required: [items]
                 properties: {items: {type: array, items: {$ref: "#/components/schemas/Node"}}}
     post:
-      summary: Add a node that runs already, with the same cluster secret and DISCOVERY=wait
+      summary: Add a running node that has the same cluster secret and DISCOVERY=wait
       operationId: addNode
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -45,14 +45,14 @@ paths:
             schema:
               type: object
               required: [address]
-              properties: {address: {type: string, description: "host or host:port of its cluster API (7071)"}}
+              properties: {address: {type: string, description: "The node's host, or host:port with its cluster port (default 7071)."}}
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
   /v1/nodes/{node}:
     parameters: [{$ref: "#/components/parameters/Node"}]
     get:
-      summary: One node, where the time of its commits goes, and its engine's settings beside those of the others
+      summary: Get a node with its commit timings and engine settings
       operationId: getNode
       responses:
         "200":
@@ -74,15 +74,15 @@ paths:
                           properties:
                             name: {type: string}
                             value: {type: string}
-                            others: {type: [string, "null"], description: Other values and where they are.}
-                      missing: {type: array, items: {type: string}, description: Nodes that did not answer.}
+                            others: {type: [string, "null"], description: Different values on other nodes.}
+                      missing: {type: array, items: {type: string}, description: Nodes that did not respond.}
     delete:
-      summary: A node is no member any more, whether it runs or not
+      summary: Remove a node from the cluster, even if it is down
       operationId: removeNode
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
         - {$ref: "#/components/parameters/IdempotencyKey"}
-        - {name: force, in: query, description: Also if too few of the others live to go on without it., schema: {type: boolean}}
+        - {name: force, in: query, description: Remove the node even if the remaining reachable voters are not a quorum., schema: {type: boolean}}
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
@@ -105,7 +105,7 @@ paths:
   /v1/nodes/{node}/drain:
     parameters: [{$ref: "#/components/parameters/Node"}]
     post:
-      summary: A node leaves leadership and new clients to the others, until it is resumed or starts again
+      summary: Drain a node, so that it does not lead or get new clients until it is resumed or restarted
       operationId: drainNode
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
@@ -114,7 +114,7 @@ paths:
   /v1/nodes/{node}/reseed:
     parameters: [{$ref: "#/components/parameters/Node"}]
     post:
-      summary: A node's data are replaced by a copy of another node's
+      summary: Reseed a node, replacing its data with a copy from another node
       operationId: reseedNode
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
@@ -123,18 +123,18 @@ paths:
   /v1/nodes/{node}/resume:
     parameters: [{$ref: "#/components/parameters/Node"}]
     post:
-      summary: A drained node may lead again
+      summary: Resume a drained node
       operationId: resumeNode
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       responses:
         "200":
-          description: The node; for a dry run, what would happen
+          description: The node, or the preview for a dry run
           content:
             application/json:
               schema: {anyOf: [{$ref: "#/components/schemas/Node"}, {$ref: "#/components/schemas/Preview"}]}
 components:
   parameters:
-    Node: {name: node, in: path, required: true, description: Its id or member id., schema: {type: string}}
+    Node: {name: node, in: path, required: true, description: The node's id or member id., schema: {type: string}}
   schemas:
     Stage:
       type: object
@@ -142,7 +142,7 @@ components:
       properties: {name: {type: string}, p50: {type: number, description: Milliseconds.}, p99: {type: number}}
     Preview:
       type: object
-      description: What would happen.
+      description: The checks of a dry run.
       required: [allowed, checks]
       properties:
         allowed: {type: boolean}
@@ -160,9 +160,9 @@ components:
         id: {type: [string, "null"], description: Null before the cluster was formed.}
         version: {type: string}
         epoch: {type: string}
-        leader: {type: [string, "null"], description: Id of a node.}
+        leader: {type: [string, "null"], description: The id of the leader.}
         leaderSince: {type: [string, "null"], format: date-time}
-        answeredBy: {type: string, description: Id of a node.}
+        answeredBy: {type: string, description: The id of the responding node.}
         committedSeq: {$ref: "#/components/schemas/Seq"}
         quorum:
           type: object
@@ -177,18 +177,18 @@ components:
           description: The oldest transaction that can still be read.
           properties: {seq: {$ref: "#/components/schemas/Seq"}}
         nodes: {type: array, items: {$ref: "#/components/schemas/Node"}}
-        waitingWrites: {type: integer, description: Statements that wait for a leader.}
+        waitingWrites: {type: integer, description: The number of statements that are waiting for a leader.}
     Node:
       type: object
-      description: What is not known is null.
+      description: Unknown values are null.
       required: [id, memberId, name, role, state, reason, kind, votes, address, mysql, ui, console, ageSeconds]
       properties:
-        id: {type: string, description: "Its name; its member id while several members have that name."}
-        memberId: {type: string, description: Another one whenever it has lost its data.}
+        id: {type: string, description: "The node's name, or its member id while several members have that name."}
+        memberId: {type: string, description: "A unique id, which changes when the node loses its data."}
         name: {type: string}
         role: {type: string, enum: [leader, follower, witness, none]}
         state: {type: string, enum: [STARTING, FOLLOWING, STALLED, LEADING, RESEEDING, DRAINING, STOPPED, FAILED, UNREACHABLE]}
-        reason: {type: string, description: Empty when there is nothing to say.}
+        reason: {type: string, description: The reason for the state. May be empty.}
         kind: {type: string, enum: [full, replica, witness]}
         votes: {type: [boolean, "null"]}
         address: {type: string}
@@ -213,7 +213,7 @@ components:
             logBytes: {type: integer}
             dataBytes: {type: [integer, "null"]}
         copyPercent: {type: [number, "null"]}
-        ageSeconds: {type: number, description: How old these figures are.}
+        ageSeconds: {type: number, description: The age of these values.}
         clients: {type: [integer, "null"]}
         readsPerSecond: {type: [number, "null"]}
         roundTripMillis: {type: [number, "null"]}

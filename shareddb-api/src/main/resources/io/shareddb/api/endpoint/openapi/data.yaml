@@ -1,37 +1,38 @@
 paths:
   /v1/databases:
     get:
-      summary: Databases with their tables, as the caller's account sees them
+      summary: List the databases and tables that the caller can see
       operationId: getDatabases
       responses:
-        "200": {description: By name, content: {application/json: {schema: {$ref: "#/components/schemas/Databases"}}}}
+        "200": {description: "The databases, sorted by name", content: {application/json: {schema: {$ref: "#/components/schemas/Databases"}}}}
   /v1/databases/{database}/tables/{table}:
     get:
-      summary: What a table is made of
+      summary: Get the structure of a table
       operationId: getTable
       parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}]
       responses:
-        "200": {description: Its structure, content: {application/json: {schema: {$ref: "#/components/schemas/TableStructure"}}}}
+        "200": {description: The table structure, content: {application/json: {schema: {$ref: "#/components/schemas/TableStructure"}}}}
   /v1/databases/{database}/tables/{table}/rows:
     get:
-      summary: Rows of a table
+      summary: List the rows of a table
       operationId: getRows
       parameters:
         - {$ref: "#/components/parameters/Database"}
         - {$ref: "#/components/parameters/Table"}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 100}}
-        - {name: offset, in: query, description: "Rows to pass over. Slow far down; use \"after\" there.", schema: {type: integer, minimum: 0, default: 0}}
-        - {name: after, in: query, description: "\"next\" of the page before, in the same order. As quick at the end as at the beginning.", schema: {type: string}}
+        - {name: offset, in: query, description: "The number of rows to skip. For large offsets, \"after\" is faster.", schema: {type: integer, minimum: 0, default: 0}}
+        - {name: after, in: query, description: "The \"next\" value of the previous page, with the same sort order.", schema: {type: string}}
         - name: maxValueBytes
           in: query
-          description: 'Longer TEXT, BLOB and JSON values come as {"beginning": …, "bytes": …}. 0 for whole values.'
+          description: >-
+            Return longer TEXT, BLOB and JSON values as {"beginning": …, "bytes": …}. Use 0 for complete values.
           schema: {type: integer, minimum: 0, default: 0}
-        - {name: sort, in: query, description: "A column, behind a minus for the last row first. Without it, the key.", schema: {type: string}, example: -id}
+        - {name: sort, in: query, description: "The sort column, with a leading minus for descending order. Defaults to the key.", schema: {type: string}, example: -id}
         - {name: filter, in: query, description: "column:operator:value with eq, ne, gt, ge, lt, le, contains, starts, null or notnull.", schema: {type: string}, example: "city:eq:Lyon"}
       responses:
         "200": {description: One page, content: {application/json: {schema: {$ref: "#/components/schemas/RowPage"}}}}
     post:
-      summary: Inserts a row
+      summary: Insert a row
       operationId: insertRow
       parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -39,10 +40,10 @@ paths:
         content: {application/json: {schema: {type: object, properties: {values: {$ref: "#/components/schemas/RowValues"}}}}}
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
-        "201": {description: Committed, content: {application/json: {schema: {$ref: "#/components/schemas/InsertedRow"}}}}
+        "201": {description: The row was inserted, content: {application/json: {schema: {$ref: "#/components/schemas/InsertedRow"}}}}
   /v1/databases/{database}/tables/{table}/rows/{row}:
     patch:
-      summary: Changes a row
+      summary: Update a row
       operationId: updateRow
       parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Row"}, {$ref: "#/components/parameters/DryRun"}]
       requestBody:
@@ -58,31 +59,31 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/RowChanged"}
         "409":
-          description: The row has other values than "expected" by now, or a constraint stands against the change
+          description: The row no longer has the "expected" values, or the change violates a constraint
           content: {application/problem+json: {schema: {$ref: "#/components/schemas/RowConflict"}}}
     delete:
-      summary: Deletes a row
+      summary: Delete a row
       operationId: deleteRow
       parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Row"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
         "200": {$ref: "#/components/responses/RowChanged"}
   /v1/query:
     post:
-      summary: Executes one statement
+      summary: Run one SQL statement
       description: >-
-        Nothing can be changed unless "write" is true. "Accept" chooses the form: one JSON document, rows as they come
-        (application/x-ndjson: columns, rows, and last what is known afterwards), or text/csv. An answer that breaks off
-        is not complete.
+        The statement is read-only unless "write" is true. The Accept header selects the format: one JSON document,
+        streamed rows (application/x-ndjson: the columns, the rows, then a summary), or text/csv. An aborted response
+        is incomplete.
       operationId: query
       parameters:
         - {$ref: "#/components/parameters/IdempotencyKey"}
-        - {name: formulas, in: query, description: "In CSV, text that spreadsheets would take for a formula stays as it is. Without it, an apostrophe is put in front.", schema: {type: boolean, default: false}}
+        - {name: formulas, in: query, description: "Keep CSV text that a spreadsheet would treat as a formula unchanged. By default, it is prefixed with an apostrophe.", schema: {type: boolean, default: false}}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/Query"}}}
       responses:
         "200":
-          description: What it gave
+          description: The result
           content:
             application/json: {schema: {$ref: "#/components/schemas/QueryResult"}}
             application/x-ndjson: {schema: {type: string}}
@@ -90,7 +91,7 @@ paths:
 components:
   responses:
     RowChanged:
-      description: Committed; for a dry run, what would happen
+      description: The committed change, or the preview for a dry run
       content:
         application/json:
           schema: {anyOf: [{$ref: "#/components/schemas/ChangedRow"}, {$ref: "#/components/schemas/Preview"}]}
@@ -101,13 +102,13 @@ components:
       name: row
       in: path
       required: true
-      description: The values of its key, each percent-encoded by itself, with commas between them
+      description: The row's key values, each percent-encoded, separated by commas.
       schema: {type: string}
   schemas:
     Value:
       description: >-
-        Decimals, dates, times and integers beyond 2^53 are strings. Binary values are base64, as the column's type says.
-        Text that is no valid UTF-8 comes as {"base64": "…"}, and any value may be given so.
+        Decimals, dates, times and integers beyond 2^53 are strings. Values of binary columns are Base64. Text that is
+        not valid UTF-8 is returned as {"base64": "…"}, and requests can send any value in that form.
     RowValues: {type: object, additionalProperties: {$ref: "#/components/schemas/Value"}}
     Column:
       type: object
@@ -133,8 +134,8 @@ components:
                   properties:
                     name: {type: string}
                     kind: {enum: [table, view, sequence]}
-                    rows: {type: integer, description: Estimated}
-                    bytes: {type: integer, description: "Estimated, with indexes"}
+                    rows: {type: integer, description: The estimated number of rows.}
+                    bytes: {type: integer, description: "The estimated size, including indexes."}
                     columns: {type: array, items: {type: string}}
     TableStructure:
       type: object
@@ -146,9 +147,9 @@ components:
         engine: {type: [string, "null"]}
         charset: {type: [string, "null"]}
         created: {type: [string, "null"], format: date-time}
-        rows: {type: integer, description: Estimated}
-        key: {type: array, description: Columns that tell rows apart, items: {type: string}}
-        readOnly: {type: [string, "null"], description: Why single rows cannot be changed}
+        rows: {type: integer, description: The estimated number of rows.}
+        key: {type: array, description: The columns that identify a row., items: {type: string}}
+        readOnly: {type: [string, "null"], description: The reason why rows cannot be edited individually.}
         columns:
           type: array
           items:
@@ -184,17 +185,17 @@ components:
       properties:
         columns: {type: array, items: {$ref: "#/components/schemas/Column"}}
         rows: {type: array, items: {type: array, items: {$ref: "#/components/schemas/Value"}}}
-        total: {type: [integer, "null"], description: Rows of the table; null with a filter}
+        total: {type: [integer, "null"], description: "The number of rows in the table, or null with a filter."}
         estimated: {type: boolean, description: '"total" is the engine''s estimate'}
-        more: {type: boolean, description: Rows follow. A page of long rows ends before its limit.}
-        next: {type: [string, "null"], description: 'For "after"; null on the last page, and in an order without places'}
+        more: {type: boolean, description: More rows follow. A page of large rows may end before its limit.}
+        next: {type: [string, "null"], description: The value for "after". Null on the last page and for sort orders that do not support it.}
         seq: {$ref: "#/components/schemas/Seq"}
     InsertedRow:
       type: object
       required: [seq, id]
       properties:
         seq: {$ref: "#/components/schemas/Seq"}
-        id: {type: [string, "null"], description: What the AUTO_INCREMENT column was given}
+        id: {type: [string, "null"], description: The generated AUTO_INCREMENT value.}
     ChangedRow:
       type: object
       required: [seq]
@@ -217,23 +218,25 @@ components:
       properties:
         sql: {type: string, example: "SELECT id, name FROM customers WHERE city = :city"}
         parameters:
-          description: "By name for :name, or in order for ?. An array instead of a value makes a list, for IN (:ids)."
-        database: {type: [string, "null"], description: The default one}
+          description: >-
+            An object for :name placeholders, or an array for ? placeholders. An array value expands to a list, as in
+            IN (:ids).
+        database: {type: [string, "null"], description: The default database.}
         consistency: {enum: [eventual, session, node, strong, "", null]}
         write: {type: boolean, default: false}
-        limit: {type: integer, minimum: 0, description: "Rows at most, 0 for all. Without it 1000 in one document, else all."}
+        limit: {type: integer, minimum: 0, description: "The maximum number of rows, or 0 for all. Defaults to 1000 for a JSON document and to all for other formats."}
         timeoutSeconds: {type: integer, minimum: 1, maximum: 3600, default: 60}
-        atSeq: {type: [string, "null"], description: Reads the state of this transaction (or time or backup) in a scratch engine. Needs the scope admin.}
+        atSeq: {type: [string, "null"], description: "Read the state at this transaction, time or backup in a scratch engine. Requires the scope admin."}
     QueryResult:
       type: object
       required: [columns, rows, truncated, millis, node, role, seq]
       properties:
         columns: {type: array, items: {$ref: "#/components/schemas/Column"}}
         rows: {type: array, items: {type: array, items: {$ref: "#/components/schemas/Value"}}}
-        truncated: {type: boolean, description: There are more rows}
+        truncated: {type: boolean, description: The result has more rows than were returned.}
         changedRows: {type: integer}
         insertId: {type: [string, "null"]}
         millis: {type: number}
-        node: {type: string, description: Whose engine executed it}
+        node: {type: string, description: The node whose engine ran the statement.}
         role: {enum: [leader, follower, branch]}
         seq: {$ref: "#/components/schemas/Seq"}

@@ -1,12 +1,14 @@
 paths:
   /v1/nodes/{node}/diagnostics:
     get:
-      summary: What a bug report needs of a node
-      description: The last messages of its operator and its engine, its threads and its versions. Without secrets.
+      summary: Get a node's diagnostics for a bug report
+      description: >-
+        Contains the recent log messages of the operator and the engine, a thread dump and version numbers, but no
+        secrets.
       operationId: getDiagnostics
-      parameters: [{name: node, in: path, required: true, schema: {type: string}, description: Its id or name.}]
+      parameters: [{name: node, in: path, required: true, schema: {type: string}, description: The node's id or name.}]
       responses:
-        "200": {description: Texts by file name, content: {application/json: {schema: {$ref: "#/components/schemas/Diagnostics"}}}}
+        "200": {description: File contents by file name, content: {application/json: {schema: {$ref: "#/components/schemas/Diagnostics"}}}}
 components:
   schemas:
     Diagnostics:

@@ -1,24 +1,24 @@
 paths:
   /v1/transactions:
     get:
-      summary: Transactions of the history, the newest first
+      summary: List transactions, newest first
       operationId: getTransactions
       parameters:
         - {$ref: "#/components/parameters/HistoryFrom"}
         - {$ref: "#/components/parameters/HistoryTo"}
         - {$ref: "#/components/parameters/HistoryRange"}
         - {$ref: "#/components/parameters/HistoryTable"}
-        - {name: key, in: query, description: "Primary key of a row of the table: values joined by commas, bytes in Base64. Items then hold that row's changes.", schema: {type: string}}
-        - {name: account, in: query, description: The name that the client logged in with., schema: {type: string}}
-        - {name: kind, in: query, description: What they did., schema: {enum: [insert, update, delete, schema]}}
-        - {name: text, in: query, description: "A sequence number, or part of a GTID, of a table's name or of a statement.", schema: {type: string}}
-        - {name: before, in: query, description: "\"before\" of the page before.", schema: {$ref: "#/components/schemas/Seq"}}
+        - {name: key, in: query, description: "The primary key of a row in \"table\": comma-separated values, with bytes in Base64. The items then contain that row's changes.", schema: {type: string}}
+        - {name: account, in: query, description: The user name that the client logged in with., schema: {type: string}}
+        - {name: kind, in: query, description: The kind of change., schema: {enum: [insert, update, delete, schema]}}
+        - {name: text, in: query, description: "A sequence number, or part of a GTID, table name or statement.", schema: {type: string}}
+        - {name: before, in: query, description: The "before" value of the previous page., schema: {$ref: "#/components/schemas/Seq"}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 50}}
       responses:
         "200": {description: One page, content: {application/json: {schema: {$ref: "#/components/schemas/TransactionPage"}}}}
   /v1/transactions/histogram:
     get:
-      summary: How much happened over time, in 120 equal parts
+      summary: Get a histogram of transactions in 120 equal intervals
       operationId: getTransactionHistogram
       parameters:
         - {$ref: "#/components/parameters/HistoryFrom"}
@@ -26,20 +26,20 @@ paths:
         - {$ref: "#/components/parameters/HistoryRange"}
         - {$ref: "#/components/parameters/HistoryTable"}
       responses:
-        "200": {description: "Numbers of transactions and rows; estimated where there were very many", content: {application/json: {schema: {$ref: "#/components/schemas/TransactionHistogram"}}}}
+        "200": {description: "Transaction and row counts, estimated for very busy intervals", content: {application/json: {schema: {$ref: "#/components/schemas/TransactionHistogram"}}}}
   /v1/transactions/{seq}:
     get:
-      summary: One transaction with its rows before and after
+      summary: Get a transaction with its rows before and after the change
       operationId: getTransaction
       parameters:
         - {$ref: "#/components/parameters/TransactionSeq"}
-        - {name: offset, in: query, description: Rows to pass over., schema: {type: integer, minimum: 0, default: 0}}
-        - {name: limit, in: query, description: Rows to show at most., schema: {type: integer, minimum: 0, maximum: 10000, default: 200}}
+        - {name: offset, in: query, description: The number of rows to skip., schema: {type: integer, minimum: 0, default: 0}}
+        - {name: limit, in: query, description: The maximum number of rows., schema: {type: integer, minimum: 0, maximum: 10000, default: 200}}
       responses:
         "200": {description: The transaction, content: {application/json: {schema: {$ref: "#/components/schemas/Transaction"}}}}
   /v1/transactions/{seq}/undo:
     post:
-      summary: Takes one transaction back by a new one with the opposite changes
+      summary: Undo a transaction by committing the opposite changes
       operationId: revertTransaction
       parameters:
         - {$ref: "#/components/parameters/TransactionSeq"}
@@ -51,15 +51,15 @@ paths:
             schema:
               type: object
               properties:
-                onConflict: {enum: [refuse, keep, overwrite], default: refuse, description: What becomes of rows that have changed since.}
+                onConflict: {enum: [refuse, keep, overwrite], default: refuse, description: The handling of rows that later transactions changed.}
       responses:
-        "200": {description: "What was reverted, or would be", content: {application/json: {schema: {$ref: "#/components/schemas/Reversal"}}}}
+        "200": {description: "The undone changes, or the preview for a dry run", content: {application/json: {schema: {$ref: "#/components/schemas/Reversal"}}}}
 components:
   parameters:
     TransactionSeq: {name: seq, in: path, required: true, schema: {$ref: "#/components/schemas/Seq"}}
     HistoryFrom: {name: from, in: query, schema: {type: string, format: date-time}}
-    HistoryTo: {name: to, in: query, description: Now if it is absent., schema: {type: string, format: date-time}}
-    HistoryRange: {name: range, in: query, description: "How long before \"to\" it begins, instead of \"from\".", schema: {type: string, pattern: "^[0-9]+[smhd]$"}, example: 6h}
+    HistoryTo: {name: to, in: query, description: The end of the period. Defaults to now., schema: {type: string, format: date-time}}
+    HistoryRange: {name: range, in: query, description: "The length of the period before \"to\", as an alternative to \"from\".", schema: {type: string, pattern: "^[0-9]+[smhd]$"}, example: 6h}
     HistoryTable: {name: table, in: query, schema: {type: string}, example: shop.orders}
   schemas:
     TransactionPage:
@@ -67,10 +67,10 @@ components:
       required: [items, before, complete, oldest, missing]
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/Transaction"}}
-        before: {type: [string, "null"], description: Where the next page begins; null at the end.}
-        complete: {type: boolean, description: "False if the time was up before enough were found: go on with \"before\"."}
+        before: {type: [string, "null"], description: "The start of the next page, or null on the last page."}
+        complete: {type: boolean, description: False if the search timed out before the page was full. Continue with "before".}
         oldest: {$ref: "#/components/schemas/Seq"}
-        missing: {type: array, items: {type: string}, description: Nodes that did not tell who made their transactions.}
+        missing: {type: array, items: {type: string}, description: Nodes that did not report the accounts of their transactions.}
     Transaction:
       type: object
       required: [seq, at, gtid, bytes, rows, tables, statement, complete, origin]
@@ -87,7 +87,7 @@ components:
             required: [name, inserted, updated, deleted]
             properties: {name: {type: string}, inserted: {type: integer}, updated: {type: integer}, deleted: {type: integer}}
         statement: {type: [string, "null"]}
-        complete: {type: boolean, description: "False: the transaction is large, and the counts are of its beginning."}
+        complete: {type: boolean, description: False if the transaction is so large that the counts cover only its beginning.}
         origin: {anyOf: [{$ref: "#/components/schemas/TransactionOrigin"}, {type: "null"}]}
         changes: {type: array, items: {$ref: "#/components/schemas/RowChange"}}
     RowChange:
@@ -98,7 +98,7 @@ components:
         kind: {enum: [insert, update, delete]}
         key: {type: string}
         columns: {type: array, items: {type: string}}
-        before: {type: [array, "null"], description: "Values; decimals and large integers as strings, bytes as {\"base64\": …}, TIMESTAMP in UTC."}
+        before: {type: [array, "null"], description: "The row's values. Decimals and large integers are strings, bytes are {\"base64\": …}, and TIMESTAMP values are in UTC."}
         after: {type: [array, "null"]}
     TransactionHistogram:
       type: object
@@ -116,12 +116,12 @@ components:
       type: object
       required: [seq, allowed, checks, rows, tables, conflicts, notes]
       properties:
-        seq: {type: [string, "null"], description: The history has it up to there; null for a dry run.}
+        seq: {type: [string, "null"], description: "A sequence number that includes the undo, or null for a dry run."}
         allowed: {type: boolean}
         checks: {type: array, items: {type: object, required: [level, text], properties: {level: {enum: [ok, warn, error]}, text: {type: string}}}}
         rows: {type: integer}
         tables: {type: array}
-        notes: {type: array, items: {type: string}, description: What may not be restored.}
+        notes: {type: array, items: {type: string}, description: Changes that the undo may not cover.}
         conflicts:
           type: array
           items:

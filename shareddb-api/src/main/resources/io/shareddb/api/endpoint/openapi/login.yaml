@@ -1,15 +1,16 @@
 paths:
   /v1/login:
     get:
-      summary: Who the caller is
+      summary: Get the caller's identity and scope
       operationId: getIdentity
       responses:
         "200": {description: The caller, content: {application/json: {schema: {$ref: "#/components/schemas/Identity"}}}}
     post:
       summary: Log in with a database account
       description: >-
-        Sets the cookie shareddb-session, which holds on every node for twelve hours, and shareddb-csrf, whose value
-        requests that change something send as X-CSRF-Token. Answers to wrong passwords take longer each time.
+        Sets the cookie shareddb-session, which is valid on every node for twelve hours, and the cookie shareddb-csrf.
+        Requests that change something must send the value of shareddb-csrf as X-CSRF-Token. Repeated wrong passwords
+        are answered with increasing delays.
       operationId: login
       security: []
       requestBody:
@@ -23,11 +24,11 @@ paths:
       responses:
         "200": {description: Logged in, content: {application/json: {schema: {$ref: "#/components/schemas/Identity"}}}}
     delete:
-      summary: Log out, on all nodes
+      summary: Log out on all nodes
       operationId: logout
       security: []
       parameters:
-        - {name: cookie, in: query, schema: {type: string}, description: Nodes tell each other with it which session has ended.}
+        - {name: cookie, in: query, schema: {type: string}, description: Used by nodes to notify each other of a logout.}
       responses:
         "204": {description: Logged out}
 components:
@@ -37,5 +38,5 @@ components:
       required: [user, scope]
       additionalProperties: false
       properties:
-        user: {type: string, description: "Database account, name of a token, or local for who can read the node's directory."}
+        user: {type: string, description: "The database account, the name of the API token, or local for a caller that used the node's token file."}
         scope: {type: string, enum: [read, write, operate, admin]}

@@ -1,11 +1,11 @@
 paths:
   /v1/events:
     get:
-      summary: What happened in the cluster; as a stream for clients that accept text/event-stream
+      summary: List cluster events, or stream them as text/event-stream
       description: >-
-        The stream has three kinds of messages: status once a second (now, cluster, rates), event for each new event, and
-        operation for each change of an operation. A client that comes back with Last-Event-ID gets the events that it
-        missed.
+        The stream has three message types: status once a second (now, cluster, rates), event for each new event, and
+        operation for each change of an operation. A client that reconnects with Last-Event-ID receives the events
+        that it missed.
       operationId: listEvents
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
@@ -13,7 +13,7 @@ paths:
         - {name: Last-Event-ID, in: header, schema: {type: string}}
       responses:
         "200":
-          description: Newest first
+          description: The events, newest first
           content:
             application/json:
               schema:
@@ -23,11 +23,11 @@ paths:
             text/event-stream: {schema: {type: string}}
   /v1/metrics:
     get:
-      summary: Figures of the last hours, for charts
+      summary: Get the metrics history for charts
       operationId: getMetrics
       parameters:
-        - {name: range, in: query, description: "For example 15m, 1h or 24h, which is the most.", schema: {type: string, default: 1h}}
-        - {name: here, in: query, description: What this node has seen itself., schema: {type: boolean}}
+        - {name: range, in: query, description: For example 15m or 1h. The maximum is 24h., schema: {type: string, default: 1h}}
+        - {name: here, in: query, description: Return only the values that this node recorded., schema: {type: boolean}}
       responses:
         "200":
           description: One value for each time, or null
@@ -40,7 +40,9 @@ paths:
                   times: {type: array, items: {type: integer}, description: Seconds since 1970.}
                   series:
                     type: object
-                    description: "writes and reads per second; p50 and p99: milliseconds for which commits waited for a majority; by node: transactions that it is behind."
+                    description: >-
+                      writes and reads are rates per second. p50 and p99 are the milliseconds that commits waited for
+                      a quorum. A series named after a node is that node's lag in transactions.
                     additionalProperties: {type: array, items: {type: [number, "null"]}}
                   markers:
                     type: array
@@ -84,7 +86,7 @@ components:
         detail: {type: string}
         votes:
           type: array
-          description: What each node knew when the leader changed.
+          description: The state of each node at the leader change.
           items:
             type: object
             required: [node, seq, note]

@@ -1,11 +1,11 @@
 paths:
   /v1/operations:
     get:
-      summary: Operations of all nodes, newest first
+      summary: List the operations of all nodes, newest first
       operationId: listOperations
       responses:
         "200":
-          description: Those that run and the last ones that ended
+          description: Running and recently finished operations
           content:
             application/json:
               schema:
@@ -15,24 +15,24 @@ paths:
   /v1/operations/{id}:
     parameters:
       - {name: id, in: path, required: true, schema: {type: string}}
-      - {name: here, in: query, description: Asks this node alone., schema: {type: boolean}}
+      - {name: here, in: query, description: Do not query other nodes., schema: {type: boolean}}
     get:
-      summary: How far an operation is, whichever node runs it
+      summary: Get the progress of an operation on any node
       operationId: getOperation
       responses:
         "200": {description: The operation, content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}}
     delete:
-      summary: Cancel an operation; one that has ended stays as it is
+      summary: Cancel an operation unless it has finished
       operationId: cancelOperation
       responses:
         "200": {description: The operation, content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}}
 components:
   responses:
     Previewed:
-      description: For a dry run, what would happen
+      description: The preview of a dry run
       content: {application/json: {schema: {$ref: "#/components/schemas/Preview"}}}
     Started:
-      description: It runs; ask for it by its id, or listen to /v1/events
+      description: The operation has started. Poll it by its id, or follow /v1/events.
       content:
         application/json:
           schema:
@@ -40,11 +40,11 @@ components:
             required: [operation]
             properties: {operation: {$ref: "#/components/schemas/Operation"}}
   parameters:
-    DryRun: {name: dryRun, in: query, description: Say what would happen and change nothing., schema: {type: boolean}}
+    DryRun: {name: dryRun, in: query, description: Return a preview and change nothing., schema: {type: boolean}}
     IdempotencyKey:
       name: Idempotency-Key
       in: header
-      description: The same key from the same caller gets the first answer again, and nothing happens twice.
+      description: A retry with the same key and caller returns the first response and does not repeat the change.
       schema: {type: string}
   schemas:
     Operation:
@@ -54,16 +54,16 @@ components:
         id: {type: string}
         kind: {type: string, description: "switchover, drain, remove, reseed, add …"}
         title: {type: string}
-        node: {type: [string, "null"], description: The node that it is about; null for the whole cluster.}
-        by: {type: string, description: Who asked for it.}
-        key: {type: string, description: The Idempotency-Key with which it was asked for.}
-        requestHash: {type: string, description: Identifies the request that had that key.}
+        node: {type: [string, "null"], description: "The affected node, or null for the whole cluster."}
+        by: {type: string, description: The caller that started the operation.}
+        key: {type: string, description: The Idempotency-Key of the request.}
+        requestHash: {type: string, description: Identifies the request that used the key.}
         startedAt: {type: string, format: date-time}
         endedAt: {type: [string, "null"], format: date-time}
         state: {type: string, enum: [running, done, failed, cancelled]}
-        phase: {type: string, description: "What it is at, for people."}
+        phase: {type: string, description: "The current step, as readable text."}
         percent: {type: [integer, "null"], minimum: 0, maximum: 100}
         secondsLeft: {type: [integer, "null"]}
         cancellable: {type: boolean}
-        result: {description: What came of it; null until it is done.}
-        problem: {oneOf: [{$ref: "#/components/schemas/Problem"}, {type: "null"}], description: Why it failed.}
+        result: {description: "The result, or null until the operation is done."}
+        problem: {oneOf: [{$ref: "#/components/schemas/Problem"}, {type: "null"}], description: The reason for a failure.}

@@ -2,16 +2,16 @@ paths:
   /listbackups:
     get:
       deprecated: true
-      summary: Use GET /v1/backups
+      summary: List backups; replaced by GET /v1/backups
       operationId: originalListBackups
       responses:
         "200":
-          description: Each has fileName, fileSize and createdDateTime
+          description: The backups, each with fileName, fileSize and createdDateTime
           content: {application/json: {schema: {type: array, items: {type: object}}}}
   /getbackupfile/{id}:
     get:
       deprecated: true
-      summary: "Use GET /v1/backups/{id}/file"
+      summary: Download a backup; replaced by GET /v1/backups/{id}/file
       operationId: originalDownloadBackup
       parameters: [{$ref: "#/components/parameters/BackupId"}]
       responses:
@@ -19,7 +19,7 @@ paths:
   /upload-sql:
     post:
       deprecated: true
-      summary: "Use POST /v1/backups/upload. The body is a dump, or a multipart form with one in sqlFile"
+      summary: Upload a dump as the body or as the form field sqlFile; replaced by POST /v1/backups/upload
       operationId: originalUploadBackup
       parameters: [{$ref: "#/components/parameters/DryRun"}, {name: name, in: query, schema: {type: string}}, {name: database, in: query, schema: {type: string}}]
       requestBody: {content: {application/octet-stream: {schema: {type: string, format: binary}}}}
@@ -27,14 +27,14 @@ paths:
   /generatebackup:
     post:
       deprecated: true
-      summary: "Use POST /v1/backups"
+      summary: Create a backup; replaced by POST /v1/backups
       operationId: originalCreateBackup
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       responses: {"200": {$ref: "#/components/responses/OriginalDone"}}
   /deletebackup:
     post:
       deprecated: true
-      summary: "Use DELETE /v1/backups/{id}"
+      summary: Delete a backup; replaced by DELETE /v1/backups/{id}
       operationId: originalDeleteBackup
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       requestBody: {content: {application/json: {schema: {type: object, properties: {filename: {type: string}}}}}}
@@ -42,7 +42,7 @@ paths:
   /executebackup:
     post:
       deprecated: true
-      summary: "Use POST /v1/backups/{id}/restore"
+      summary: Restore a backup; replaced by POST /v1/backups/{id}/restore
       operationId: originalRestoreBackup
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       requestBody: {content: {application/json: {schema: {type: object, properties: {filename: {type: string}}}}}}
@@ -50,7 +50,7 @@ paths:
   /rollback:
     post:
       deprecated: true
-      summary: "Use POST /v1/restore"
+      summary: Restore to a transaction; replaced by POST /v1/restore
       operationId: originalRollBack
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       requestBody: {content: {application/json: {schema: {type: object, properties: {seqNo: {type: integer}}}}}}

@@ -2,7 +2,7 @@ paths:
   /status:
     get:
       deprecated: true
-      summary: As the original answered; use /v1/cluster
+      summary: Get the cluster status; replaced by GET /v1/cluster
       operationId: originalStatus
       responses:
         "200":
@@ -21,40 +21,42 @@ paths:
   /nodelist:
     get:
       deprecated: true
-      summary: As the original answered; use /v1/cluster
+      summary: List the nodes; replaced by GET /v1/nodes
       operationId: originalNodes
       responses:
         "200": {description: All nodes, content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/OriginalNode"}}}}}
   /getLogDateRange:
     get:
       deprecated: true
-      summary: From when to when this node's log reaches
+      summary: Get the time range of this node's transaction history
       operationId: originalLogDates
       responses:
-        "200": {description: Milliseconds since 1970; empty if the log holds nothing, content: {application/json: {schema: {type: object, properties: {min_timestamp: {type: integer}, max_timestamp: {type: integer}}}}}}
+        "200": {description: "Milliseconds since 1970, or an empty object if the history is empty", content: {application/json: {schema: {type: object, properties: {min_timestamp: {type: integer}, max_timestamp: {type: integer}}}}}}
   /getLogsByTime:
     get:
       deprecated: true
-      summary: Transactions of this node's log
+      summary: List transactions; replaced by GET /v1/transactions
       operationId: originalLog
       parameters:
         - {name: starttime, in: query, required: true, description: Milliseconds since 1970., schema: {type: integer}}
         - {name: length, in: query, required: true, description: Milliseconds., schema: {type: integer}}
       responses:
         "200":
-          description: "10,000 at most. What they did is told by kinds of statements and tables: the log holds rows."
+          description: >-
+            At most 10,000 transactions. The history stores rows, so "query" contains only statement types and table
+            names.
           content: {application/json: {schema: {type: array, items: {type: object, required: [seq, query, timestamp], properties: {seq: {type: integer}, query: {type: string}, timestamp: {type: integer}}}}}}
   /isloggedin:
     get:
       deprecated: true
-      summary: Whether the caller has logged in; use GET /v1/login
+      summary: Check whether the caller is logged in; replaced by GET /v1/login
       operationId: originalIsLoggedIn
       responses:
         "200": {description: "OK", content: {text/plain: {schema: {type: string}}}}
   /logout:
     get:
       deprecated: true
-      summary: Log out; use DELETE /v1/login
+      summary: Log out; replaced by DELETE /v1/login
       operationId: originalLogout
       security: []
       responses:
@@ -62,26 +64,26 @@ paths:
   /secret/{key}:
     get:
       deprecated: true
-      summary: The value of a secret; use /v1/secrets/{name}
+      summary: Read a secret; replaced by GET /v1/secrets/{name}
       operationId: originalReadSecret
       parameters: [{$ref: "#/components/parameters/originalKey"}]
       responses:
         "200": {description: The value, content: {text/plain: {schema: {type: string}}}}
     post:
       deprecated: true
-      summary: Store a secret; use PUT /v1/secrets/{name}
+      summary: Store a secret; replaced by PUT /v1/secrets/{name}
       operationId: originalWriteSecret
       parameters: [{$ref: "#/components/parameters/originalKey"}]
       requestBody: {content: {application/json: {schema: {type: object, required: [value], properties: {value: {type: string}}}}}}
       responses:
-        "200": {description: Its version, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The secret's new version, content: {application/json: {schema: {type: object}}}}
     delete:
       deprecated: true
-      summary: Delete a secret; use DELETE /v1/secrets/{name}
+      summary: Delete a secret; replaced by DELETE /v1/secrets/{name}
       operationId: originalDeleteSecret
       parameters: [{$ref: "#/components/parameters/originalKey"}]
       responses:
-        "204": {description: It is deleted}
+        "204": {description: The secret was deleted}
 components:
   parameters:
     originalKey: {name: key, in: path, required: true, schema: {type: string}}

@@ -47,7 +47,7 @@ components:
       required: [account, address, program, node, statements]
       properties:
         account: {type: string}
-        address: {type: string, description: Of the client.}
-        program: {type: string, description: As the client names itself.}
-        node: {type: string, description: The leader that took the commit.}
-        statements: {type: array, items: {type: string}, description: "Empty in lists, and without HISTORY_STATEMENTS."}
+        address: {type: string, description: The client's address.}
+        program: {type: string, description: The program name that the client reported.}
+        node: {type: string, description: The leader that committed the transaction.}
+        statements: {type: array, items: {type: string}, description: Empty in lists and if HISTORY_STATEMENTS is off.}

@@ -1,11 +1,11 @@
 paths:
   /v1/outcomes/{token}:
     get:
-      summary: Whether a commit happened
-      description: A transaction that is still open is rolled back, so that the answer stays true.
+      summary: Get the outcome of a commit
+      description: If the transaction is still open, it is rolled back, so that the outcome is final.
       operationId: getOutcome
       parameters:
-        - {name: token, in: path, required: true, description: From SELECT @@shareddb_transaction., schema: {type: string}}
+        - {name: token, in: path, required: true, description: The commit token from SELECT @@shareddb_transaction., schema: {type: string}}
       responses:
         "200": {description: The outcome, content: {application/json: {schema: {$ref: "#/components/schemas/CommitOutcome"}}}}
 components:
@@ -14,6 +14,6 @@ components:
       type: object
       required: [outcome, seq, reason]
       properties:
-        outcome: {enum: [committed, rolled back, pending, unknown], description: Ask again while it is pending.}
-        seq: {type: [string, "null"], description: Of the committed transaction.}
-        reason: {type: string, description: Why it is pending or unknown.}
+        outcome: {enum: [committed, rolled back, pending, unknown], description: Retry while the outcome is pending.}
+        seq: {type: [string, "null"], description: The sequence number of the committed transaction.}
+        reason: {type: string, description: The reason for a pending or unknown outcome.}

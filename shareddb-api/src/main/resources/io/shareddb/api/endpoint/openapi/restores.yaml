@@ -1,10 +1,11 @@
 paths:
   /v1/restore:
     post:
-      summary: Give the database the state of an earlier transaction, as a new step of the history
+      summary: Restore the database to an earlier transaction or time
       description: >-
-        The result of the operation is {"seq", "undoSeq", "tables", "definitions"}; a rollback to undoSeq undoes it.
-        A dry run answers 200 with the preview, or, if that takes long, 202 with an operation whose result it is.
+        The restore is added to the transaction history. The operation's result is {"seq", "undoSeq", "tables",
+        "definitions"}, and a restore to undoSeq undoes it. A dry run returns 200 with the preview. A slow dry run
+        returns 202 with an operation whose result is the preview.
       operationId: rollBack
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -14,15 +15,15 @@ paths:
               type: object
               properties:
                 toSeq: {type: string}
-                toTime: {type: string, description: "Instead of toSeq: ISO 8601 with an offset."}
-                only: {type: array, items: {type: string}, description: "Each is database or database.table. Default: all."}
+                toTime: {type: string, description: "An ISO 8601 time with an offset, as an alternative to toSeq."}
+                only: {type: array, items: {type: string}, description: Names of the form database or database.table. Defaults to all databases.}
       responses:
         "200": {$ref: "#/components/responses/RestorePreviewed"}
         "202": {$ref: "#/components/responses/Started"}
   /v1/backups/{id}/restore:
     parameters: [{$ref: "#/components/parameters/BackupId"}]
     post:
-      summary: Restore a backup or an uploaded dump; it answers as a rollback does
+      summary: Restore a backup or an uploaded dump, with the same responses as POST /v1/restore
       operationId: restoreBackup
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -34,18 +35,18 @@ paths:
         "202": {$ref: "#/components/responses/Started"}
   /v1/previews/{id}:
     get:
-      summary: One of the last previews with its example rows, which the result of its operation lacks
+      summary: Get a recent restore preview, including its example rows
       operationId: getPreview
       parameters: [{name: id, in: path, required: true, schema: {type: string}}]
       responses:
         "200": {$ref: "#/components/responses/RestorePreviewed"}
   /v1/branches:
     get:
-      summary: The branches of this node, with their passwords
+      summary: List the branches of this node with their passwords
       operationId: listBranches
       responses:
         "200":
-          description: Oldest first
+          description: The branches, oldest first
           content:
             application/json:
               schema:
@@ -53,7 +54,7 @@ paths:
                 required: [items]
                 properties: {items: {type: array, items: {$ref: "#/components/schemas/Branch"}}}
     post:
-      summary: Start a temporary engine with an earlier state on this node; the result has its id
+      summary: Create a branch, which is a scratch engine with an earlier state, on this node
       operationId: createBranch
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -62,23 +63,23 @@ paths:
             schema:
               type: object
               properties:
-                at: {type: string, description: "A sequence number, a time or the id of a backup. Default: now."}
-                seconds: {type: integer, description: "How long it lives. Default: 3600."}
+                at: {type: string, description: "A sequence number, a time or a backup id. Defaults to now."}
+                seconds: {type: integer, description: The lifetime of the branch. Defaults to 3600.}
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
   /v1/branches/{id}:
     delete:
-      summary: End a branch before its time
+      summary: Delete a branch before it expires
       operationId: deleteBranch
       parameters: [{name: id, in: path, required: true, schema: {type: string}}, {$ref: "#/components/parameters/DryRun"}]
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
-        "204": {description: It is gone}
+        "204": {description: The branch was deleted}
 components:
   responses:
     RestorePreviewed:
-      description: What would change
+      description: The preview of the restore
       content: {application/json: {schema: {$ref: "#/components/schemas/RestorePreview"}}}
   schemas:
     Branch:
@@ -102,8 +103,8 @@ components:
         checks: {type: array, items: {type: object, properties: {level: {type: string}, text: {type: string}}}}
         toSeq: {type: [string, "null"]}
         toAt: {type: string}
-        transactions: {type: [integer, "null"], description: Since then.}
-        seconds: {type: number, description: An estimate of the time that applying it takes.}
+        transactions: {type: [integer, "null"], description: The number of transactions since the restore point.}
+        seconds: {type: number, description: The estimated duration of the restore.}
         definitions: {type: array, items: {type: string}, description: "For example: drop view shop.totals."}
         tables:
           type: array
@@ -119,7 +120,7 @@ components:
               columns: {type: array, items: {type: string}}
               examples:
                 type: array
-                description: The first rows that a patch changes; long values are cut.
+                description: The first rows that a patch changes. Long values are truncated.
                 items:
                   type: object
                   properties:

@@ -1,11 +1,11 @@
 paths:
   /v1/secrets:
     get:
-      summary: Secrets, without their values
+      summary: List secrets without their values
       operationId: listSecrets
       responses:
         "200":
-          description: By name
+          description: The secrets, sorted by name
           content:
             application/json:
               schema:
@@ -15,11 +15,12 @@ paths:
   /v1/secrets/{name}:
     get:
       summary: Read a secret
-      description: For administrators, tokens with the scope secrets, and, with SECRETS_BY_ADDRESS, clients in ALLOWED_CLIENTS.
+      description: >-
+        Requires the scope secrets or admin. If SECRETS_BY_ADDRESS is set, clients in ALLOWED_CLIENTS need no login.
       operationId: readSecret
       parameters:
         - {$ref: "#/components/parameters/SecretName"}
-        - {name: version, in: query, schema: {type: integer, minimum: 1}, description: "Default: the newest."}
+        - {name: version, in: query, schema: {type: integer, minimum: 1}, description: Defaults to the latest version.}
       responses:
         "200":
           description: The secret
@@ -46,7 +47,7 @@ paths:
             schema: {type: object, required: [value], properties: {value: {type: string, maxLength: 65536}}}
       responses:
         "200":
-          description: Stored; for a dry run, what would happen
+          description: The new version, or the preview for a dry run
           content:
             application/json:
               schema:

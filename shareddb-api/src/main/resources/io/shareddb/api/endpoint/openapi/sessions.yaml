@@ -1,27 +1,29 @@
 paths:
   /v1/sessions:
     get:
-      summary: Sessions of clients on all nodes
-      description: Accounts without the privilege PROCESS see their own. Answers within some seconds, and names the nodes that did not.
+      summary: List the client sessions on all nodes
+      description: >-
+        Accounts without the PROCESS privilege see only their own sessions. The response lists nodes that did not
+        respond in time.
       operationId: getSessions
       responses:
-        "200": {description: By id, content: {application/json: {schema: {$ref: "#/components/schemas/Sessions"}}}}
+        "200": {description: "The sessions, sorted by id", content: {application/json: {schema: {$ref: "#/components/schemas/Sessions"}}}}
   /v1/sessions/{id}:
     delete:
-      summary: End a session, as KILL does
+      summary: Kill a session, like KILL
       operationId: killSession
       parameters: [{$ref: "#/components/parameters/sessionId"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
-        "204": {description: It is ended}
+        "204": {description: The session was killed}
   /v1/sessions/{id}/query:
     delete:
-      summary: End the statement that a session executes, as KILL QUERY does
+      summary: Kill a session's current statement, like KILL QUERY
       operationId: killQuery
       parameters: [{$ref: "#/components/parameters/sessionId"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
-        "204": {description: "It is ended, or the session had none"}
+        "204": {description: "The statement was killed, or the session was idle"}
   /v1/nodes/{node}/sessions:
     get:
       summary: Sessions of one node's proxy
@@ -72,24 +74,24 @@ components:
       properties:
         items: {type: array, items: {$ref: "#/components/schemas/Session"}}
         total: {type: integer}
-        missing: {type: array, items: {type: string}, description: Names of nodes that did not answer in time.}
+        missing: {type: array, items: {type: string}, description: Nodes that did not respond in time.}
     Session:
       type: object
       additionalProperties: false
       required: [id, user, client, program, node, engineNode, database, state, engineState, seconds, statement, rowsRead, transaction, tiedBy, blockedBy]
       properties:
-        id: {type: string, description: What KILL takes.}
+        id: {type: string, description: The id for KILL.}
         user: {type: string}
         client: {type: string, description: Address and port.}
-        program: {type: string, description: As the client names itself; may be empty.}
-        node: {type: string, description: That the client is connected to.}
-        engineNode: {type: [string, "null"], description: Whose engine executes the statement or keeps the transaction.}
+        program: {type: string, description: The program name that the client reported. May be empty.}
+        node: {type: string, description: The node that the client is connected to.}
+        engineNode: {type: [string, "null"], description: The node whose engine runs the statement or holds the transaction.}
         database: {type: [string, "null"]}
         state: {enum: [idle, idle in transaction, running, waiting for lock, waiting for replication, waiting for a node]}
-        engineState: {type: [string, "null"], description: What the engine says that the statement does.}
-        seconds: {type: number, description: For how long it has been in this state.}
-        statement: {type: [string, "null"], description: "Its beginning; the last one while the session is idle."}
-        rowsRead: {type: [integer, "null"], description: By the statement at hand; null where the engine does not tell.}
+        engineState: {type: [string, "null"], description: The statement's state as reported by the engine.}
+        seconds: {type: number, description: The time spent in the current state.}
+        statement: {type: [string, "null"], description: "The beginning of the current statement, or of the last statement if the session is idle."}
+        rowsRead: {type: [integer, "null"], description: "Rows read by the current statement, or null if the engine does not report them."}
         transaction:
           oneOf:
             - {type: "null"}
@@ -98,9 +100,9 @@ components:
               required: [seconds, rows]
               properties:
                 seconds: {type: number}
-                rows: {type: [integer, "null"], description: Changed so far.}
+                rows: {type: [integer, "null"], description: Rows changed so far.}
         tiedBy:
           type: array
           items: {type: string}
-          description: "Why all its statements go to the leader, for example transaction or temporary_table."
-        blockedBy: {type: [string, "null"], description: Session that holds the row lock.}
+          description: The reasons why the session is pinned to the leader, such as transaction or temporary_table.
+        blockedBy: {type: [string, "null"], description: The session that holds the row lock.}

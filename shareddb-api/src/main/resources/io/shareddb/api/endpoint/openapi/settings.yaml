@@ -1,13 +1,13 @@
 paths:
   /v1/settings:
     get:
-      summary: The settings of this node, and where other nodes have other values
+      summary: List this node's settings and the values that differ on other nodes
       operationId: getConfig
       parameters:
-        - {name: here, in: query, description: Asks no other node., schema: {type: boolean}}
+        - {name: here, in: query, description: Do not query other nodes., schema: {type: boolean}}
       responses:
         "200":
-          description: Settings that belong together, group by group
+          description: The settings by group
           content:
             application/json:
               schema:
@@ -22,9 +22,9 @@ paths:
                       properties:
                         name: {type: string}
                         settings: {type: array, items: {$ref: "#/components/schemas/Setting"}}
-                  missing: {type: array, items: {type: string}, description: Nodes that did not answer.}
+                  missing: {type: array, items: {type: string}, description: Nodes that did not respond.}
     patch:
-      summary: Change settings on all nodes, at once and for good
+      summary: Change settings on all nodes, immediately and persistently
       operationId: changeConfig
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       requestBody:
@@ -32,11 +32,11 @@ paths:
           application/json:
             schema:
               type: object
-              description: Values by name; null goes back to what each node was started with.
+              description: Values by name. Null resets a setting to each node's startup value.
               additionalProperties: {type: [string, "null"]}
       responses:
         "200":
-          description: Done; for a dry run, what would happen
+          description: The changed settings, or the preview for a dry run
           content:
             application/json:
               schema:
@@ -44,16 +44,16 @@ paths:
                   - type: object
                     required: [changed, missing]
                     properties:
-                      changed: {type: object, additionalProperties: {type: string}, description: All settings that differ from what nodes were started with.}
-                      missing: {type: array, items: {type: string}, description: Nodes that get it when they are back.}
+                      changed: {type: object, additionalProperties: {type: string}, description: All settings that override startup values.}
+                      missing: {type: array, items: {type: string}, description: "Unreachable nodes, which receive the change when they return."}
                   - {$ref: "#/components/schemas/Preview"}
   /v1/access:
     get:
-      summary: Who may connect, and the certificates
+      summary: List the access rules and certificates
       operationId: getAccess
       responses:
         "200":
-          description: By the settings of this node
+          description: The rules and certificates of this node
           content:
             application/json:
               schema:
@@ -74,12 +74,12 @@ paths:
                       properties: {name: {type: string}, issuer: {type: string}, expires: {type: string, format: date-time}}
   /v1/access/check:
     get:
-      summary: Whether clients may connect from an address
+      summary: Check whether clients can connect from an address
       operationId: checkAccess
       parameters: [{name: address, in: query, required: true, schema: {type: string}}]
       responses:
         "200":
-          description: By which rule, and where
+          description: The matching rule and the allowed ports
           content:
             application/json:
               schema:
@@ -95,8 +95,8 @@ components:
         name: {type: string}
         value: {type: [string, "null"], description: Null for a secret.}
         default: {type: string}
-        source: {type: string, description: "command line, environment, a file, cluster (changed while nodes ran) or default"}
+        source: {type: string, description: "command line, environment, a file, cluster (changed at run time) or default"}
         description: {type: string}
-        restart: {type: boolean, description: Can be changed only where each node is started.}
+        restart: {type: boolean, description: A change requires a restart of each node.}
         options: {type: array, items: {type: string}}
-        nodes: {type: object, additionalProperties: {type: string}, description: "Other nodes that have another value."}
+        nodes: {type: object, additionalProperties: {type: string}, description: The values that differ on other nodes.}

@@ -1,20 +1,21 @@
 paths:
   /v1/statements:
     get:
-      summary: What statements cost, by digest
-      description: Clients of all nodes since these started. Accounts need the privilege PROCESS.
+      summary: Get statement statistics by digest
+      description: Covers the clients of all nodes since each node started. Accounts need the PROCESS privilege.
       operationId: getStatements
       parameters: [{$ref: "#/components/parameters/statementRange"}]
       responses:
-        "200": {description: Those that took the most time first, content: {application/json: {schema: {$ref: "#/components/schemas/Statements"}}}}
+        "200": {description: "The statements, sorted by total time in descending order", content: {application/json: {schema: {$ref: "#/components/schemas/Statements"}}}}
   /v1/statements/slow:
     get:
-      summary: Single statements that took 100 ms or more
-      description: The slowest of each hour. Accounts without the privilege PROCESS see their own.
+      summary: List statements that took 100 ms or more
+      description: >-
+        Nodes keep the slowest statements of each hour. Accounts without the PROCESS privilege see only their own.
       operationId: getSlowStatements
       parameters: [{$ref: "#/components/parameters/statementRange"}]
       responses:
-        "200": {description: The last one first, content: {application/json: {schema: {$ref: "#/components/schemas/SlowStatements"}}}}
+        "200": {description: "The statements, newest first", content: {application/json: {schema: {$ref: "#/components/schemas/SlowStatements"}}}}
   /v1/nodes/{node}/statements:
     get:
       summary: What one node has counted
@@ -34,7 +35,7 @@ paths:
 components:
   parameters:
     statementNode: {name: node, in: path, required: true, description: Id or name of the node., schema: {type: string}}
-    statementRange: {name: range, in: query, description: "From then until now, 1m to 7d. Beyond an hour it begins with a full hour.", schema: {type: string, pattern: "^[0-9]{1,4}[mhd]$", default: 1h}}
+    statementRange: {name: range, in: query, description: "The period until now, from 1m to 7d. Periods longer than an hour start at a full hour.", schema: {type: string, pattern: "^[0-9]{1,4}[mhd]$", default: 1h}}
   schemas:
     Statements:
       type: object
@@ -49,21 +50,21 @@ components:
             required: [digest, text, database, count, errors, totalSeconds, p50, p95, p99, rowsSent, rowsChanged, leaderShare, fullScanShare, advice, trend]
             properties:
               digest: {type: string}
-              text: {type: string, description: The statement with question marks for its values.}
-              database: {type: [string, "null"], description: Default database of the sessions; null if they had several.}
+              text: {type: string, description: The statement with its values replaced by question marks.}
+              database: {type: [string, "null"], description: "The default database of the sessions, or null if they used several."}
               count: {type: integer}
               errors: {type: integer}
               totalSeconds: {type: number}
               p50: {type: number, description: Milliseconds.}
               p95: {type: number}
               p99: {type: number}
-              rowsSent: {type: number, description: For each execution.}
-              rowsChanged: {type: number, description: For each execution.}
-              leaderShare: {type: number, description: "How many the leader executed, 0 to 1."}
-              fullScanShare: {type: number, description: "How many found no index, 0 to 1."}
+              rowsSent: {type: number, description: The average per execution.}
+              rowsChanged: {type: number, description: The average per execution.}
+              leaderShare: {type: number, description: "The share of executions on the leader, from 0 to 1."}
+              fullScanShare: {type: number, description: "The share of executions that used no index, from 0 to 1."}
               advice: {type: [string, "null"]}
               trend: {type: array, items: {type: number}, description: Seconds in each twelfth of the range.}
-        missing: {type: array, items: {type: string}, description: Names of nodes that did not answer in time.}
+        missing: {type: array, items: {type: string}, description: Nodes that did not respond in time.}
     SlowStatements:
       type: object
       additionalProperties: false
@@ -76,15 +77,15 @@ components:
             additionalProperties: false
             required: [at, millis, user, node, database, text, rowsRead, rowsSent, rowsChanged, failed, reason]
             properties:
-              at: {type: string, format: date-time, description: When it ended.}
+              at: {type: string, format: date-time, description: The time when the statement finished.}
               millis: {type: number}
               user: {type: string}
-              node: {type: string, description: That the client was connected to.}
+              node: {type: string, description: The node that the client was connected to.}
               database: {type: [string, "null"]}
-              text: {type: string, description: Its beginning.}
-              rowsRead: {type: [integer, "null"], description: Null where the engine does not tell.}
+              text: {type: string, description: The beginning of the statement.}
+              rowsRead: {type: [integer, "null"], description: Null if the engine does not report it.}
               rowsSent: {type: integer}
               rowsChanged: {type: integer}
               failed: {type: boolean}
-              reason: {type: [string, "null"], description: Why it took so long; null where nobody knows.}
+              reason: {type: [string, "null"], description: "The reason why the statement was slow, or null if unknown."}
         missing: {type: array, items: {type: string}}

@@ -1,11 +1,11 @@
 paths:
   /v1/tokens:
     get:
-      summary: API tokens
+      summary: List API tokens
       operationId: listTokens
       responses:
         "200":
-          description: Newest first
+          description: The API tokens, newest first
           content:
             application/json:
               schema:
@@ -13,8 +13,8 @@ paths:
                 required: [items]
                 properties: {items: {type: array, items: {$ref: "#/components/schemas/Token"}}}
     post:
-      summary: Create a token
-      description: The answer is the only time that the token is shown.
+      summary: Create an API token
+      description: The API token is shown only once, in this response.
       operationId: createToken
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
@@ -27,11 +27,11 @@ paths:
               properties:
                 name: {type: string, maxLength: 100}
                 scope: {$ref: "#/components/schemas/TokenScope"}
-                days: {type: [integer, "null"], minimum: 1, maximum: 3650, description: "How long it holds; null: until it is revoked."}
+                days: {type: [integer, "null"], minimum: 1, maximum: 3650, description: "The lifetime in days, or null for no expiry."}
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "201":
-          description: The token
+          description: The API token
           content:
             application/json:
               schema:
@@ -45,11 +45,11 @@ paths:
                   token: {type: string, description: "Sent as Authorization: Bearer TOKEN."}
   /v1/tokens/{token}:
     delete:
-      summary: Revoke a token
-      description: Nodes take it for at most five seconds more.
+      summary: Revoke an API token
+      description: Nodes may accept the API token for up to five more seconds.
       operationId: revokeToken
       parameters:
-        - {name: token, in: path, required: true, schema: {type: string}, description: Its id.}
+        - {name: token, in: path, required: true, schema: {type: string}, description: The id of the API token.}
         - {$ref: "#/components/parameters/DryRun"}
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
@@ -68,4 +68,4 @@ components:
         createdBy: {type: string}
         createdAt: {type: string, format: date-time}
         expiresAt: {type: [string, "null"], format: date-time}
-        usedAt: {type: [string, "null"], format: date-time, description: To some minutes.}
+        usedAt: {type: [string, "null"], format: date-time, description: Accurate to a few minutes.}
