@@ -48,16 +48,13 @@ public final class SessionEndpoints implements EndpointGroup {
                                 "GET",
                                 "/v1/nodes/{node}/sessions",
                                 Scope.READ,
-                                request -> Response.json(new SessionList.Part(source.sessions(request.caller()))))
-                        .at(Place.NODE),
-                Endpoint.of("DELETE", "/v1/nodes/{node}/sessions/{id}", Scope.READ, request -> endHere(request, false))
-                        .at(Place.NODE),
+                                request -> Response.json(new SessionList.Part(source.sessions(request.caller())))).at(Place.INTERNAL),
+                Endpoint.of("DELETE", "/v1/nodes/{node}/sessions/{id}", Scope.READ, request -> endHere(request, false)).at(Place.INTERNAL),
                 Endpoint.of(
                                 "DELETE",
                                 "/v1/nodes/{node}/sessions/{id}/query",
                                 Scope.READ,
-                                request -> endHere(request, true))
-                        .at(Place.NODE));
+                                request -> endHere(request, true)).at(Place.INTERNAL));
     }
 
     @Override

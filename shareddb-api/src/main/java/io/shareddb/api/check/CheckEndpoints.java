@@ -44,7 +44,7 @@ public final class CheckEndpoints implements EndpointGroup {
         return List.of(
                 Endpoint.of("POST", PATH, Scope.OPERATE, this::start).at(Place.LEADER),
                 Endpoint.of("GET", PATH, Scope.ADMIN, this::report),
-                Endpoint.of("POST", PATH + "/steps", Scope.ADMIN, this::step));
+                Endpoint.of("POST", PATH + "/steps", Scope.ADMIN, this::step).at(Place.INTERNAL));
     }
 
     @Override
@@ -85,9 +85,7 @@ public final class CheckEndpoints implements EndpointGroup {
     }
 
     private Response step(Request request) throws InterruptedException {
-        if (!request.caller().equals(Round.COORDINATOR)) {
-            throw new ProblemException(Problem.forbidden("only nodes send the steps of a check"));
-        }
+        
         return check.participant().answer(request.body(Participant.Call.class));
     }
 }

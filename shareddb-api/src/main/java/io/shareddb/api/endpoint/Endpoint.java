@@ -37,6 +37,11 @@ public record Endpoint(String method, String path, Scope scope, Place place, Han
         return !method.equals("GET");
     }
 
+    /** Whether only other nodes can call this endpoint. */
+    public boolean internal() {
+        return place == Place.INTERNAL;
+    }
+
     /** The same with another handler. */
     public Endpoint handledBy(Handler other) {
         return new Endpoint(method, path, scope, place, other);

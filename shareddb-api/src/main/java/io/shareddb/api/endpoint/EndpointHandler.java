@@ -37,6 +37,7 @@ public final class EndpointHandler implements HttpHandler {
     private static final Duration BODY_TIME = Duration.ofSeconds(20);
 
     private final EndpointTable endpoints;
+    private final EndpointTable internal;
     private final Authenticator authenticator;
     private final NodeRequests nodes;
     private final RequestListener listener;
@@ -69,6 +70,7 @@ public final class EndpointHandler implements HttpHandler {
         this.bodies = new RequestBodies(bodyTime);
         this.listener = listener;
         this.endpoints = new EndpointTable(endpoints);
+        this.internal = new EndpointTable(endpoints.stream().filter(Endpoint::internal).toList());
         this.authenticator = authenticator;
         this.nodes = nodes;
         this.otherwise = otherwise;
@@ -76,6 +78,9 @@ public final class EndpointHandler implements HttpHandler {
 
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
+        if (internal.hasPath(path(exchange))) {
+            throw new ProblemException(Problem.notFound(exchange.getRequestPath()));
+        }
         Optional<Match> found = endpoints.find(exchange.getRequestMethod().toString(), path(exchange));
         if (found.isEmpty()) {
             otherwise.handleRequest(exchange);
@@ -209,7 +214,7 @@ public final class EndpointHandler implements HttpHandler {
     private Optional<NodeId> elsewhere(Match match) {
         NodeId node =
                 switch (match.endpoint().place()) {
-                    case HERE -> nodes.own();
+                    case HERE, INTERNAL -> nodes.own();
                     case LEADER ->
                         nodes.leader()
                                 .orElseThrow(() -> new ProblemException(new Problem(

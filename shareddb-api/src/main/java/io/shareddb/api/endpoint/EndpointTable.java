@@ -48,4 +48,9 @@ public final class EndpointTable {
         }
         return Optional.of(new Match(endpoint, found.getParameters()));
     }
+
+    /** Whether any endpoint matches {@code path}, with any method. */
+    boolean hasPath(String path) {
+        return paths.match(path) != null;
+    }
 }

@@ -70,13 +70,14 @@ public final class OpenApiDocument {
 
     private static void check(EndpointGroup group, JsonNode paths) {
         Set<String> described = new TreeSet<>();
-        paths.properties().forEach(path -> path.getValue().fieldNames().forEachRemaining(field -> {
-            if (!FOR_ALL_METHODS.contains(field)) {
-                described.add(field.toUpperCase(Locale.ROOT) + " " + path.getKey());
+        paths.forEachEntry((path, methods) -> methods.forEachEntry((method, operation) -> {
+            if (!FOR_ALL_METHODS.contains(method)) {
+                described.add(method.toUpperCase(Locale.ROOT) + " " + path + " " + operation.path("x-scope").asText());
             }
         }));
         Set<String> there = group.endpoints().stream()
-                .map(endpoint -> endpoint.method() + " " + endpoint.path())
+                .filter(endpoint -> !endpoint.internal())
+                .map(endpoint -> endpoint.method() + " " + endpoint.path() + " " + endpoint.scope().label())
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!described.equals(there)) {
             throw new IllegalArgumentException(

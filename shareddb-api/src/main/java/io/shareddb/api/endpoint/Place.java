@@ -7,5 +7,7 @@ public enum Place {
     /** The leader. */
     LEADER,
     /** The one that the path's {@code {node}} names, by id or name. */
-    NODE
+    NODE,
+    /** The node that another node sends the request to. The admin port and the OpenAPI document omit the endpoint. */
+    INTERNAL
 }

@@ -46,8 +46,7 @@ public final class ClusterEndpoints implements EndpointGroup {
                         request -> Response.json(Map.of("items", monitor.view().nodes()))),
                 Endpoint.of("POST", "/v1/nodes", Scope.ADMIN, this::add),
                 Endpoint.of("GET", "/v1/nodes/{node}", Scope.READ, nodes::node),
-                Endpoint.of("GET", "/v1/nodes/{node}/details", Scope.READ, request -> Response.json(nodes.own()))
-                        .at(Place.NODE),
+                Endpoint.of("GET", "/v1/nodes/{node}/details", Scope.READ, request -> Response.json(nodes.own())).at(Place.INTERNAL),
                 Endpoint.of("DELETE", "/v1/nodes/{node}", Scope.ADMIN, this::remove),
                 Endpoint.of("POST", "/v1/nodes/{node}/drain", Scope.OPERATE, this::drain),
                 Endpoint.of("POST", "/v1/nodes/{node}/resume", Scope.OPERATE, this::resume),

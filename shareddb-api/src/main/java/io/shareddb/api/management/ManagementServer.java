@@ -143,7 +143,7 @@ public final class ManagementServer implements AutoCloseable {
     }
 
     private static Endpoint guarded(Endpoint endpoint, ObjectNode openApi, ManagementAccess access) {
-        if (!endpoint.changes()) {
+        if (!endpoint.changes() || endpoint.internal()) {
             return endpoint;
         }
         OperationContract contract = new OperationContract(openApi, endpoint);

@@ -62,8 +62,7 @@ public final class MonitoringEndpoints implements EndpointGroup {
                                 "/v1/nodes/{node}/report",
                                 Scope.READ,
                                 request -> Response.json(
-                                        monitor.report(request.query("after").orElse(""))))
-                        .at(Place.NODE));
+                                        monitor.report(request.query("after").orElse("")))).at(Place.INTERNAL));
     }
 
     @Override

@@ -14,6 +14,7 @@ paths:
     get:
       summary: Get this OpenAPI document
       operationId: getOpenApi
+      x-scope: none
       security: []
       responses:
         "200": {description: The OpenAPI document, content: {application/json: {schema: {type: object}}}}
@@ -21,6 +22,7 @@ paths:
     get:
       summary: Get the durations of the commit stages on this node, in microseconds
       operationId: getTimings
+      x-scope: read
       responses:
         "200": {description: Durations by stage, content: {application/json: {schema: {type: object}}}}
   /metrics:
@@ -28,6 +30,7 @@ paths:
       summary: Get this node's Prometheus metrics
       description: Requires a login with the scope read only if METRICS_LOGIN is set.
       operationId: getPrometheusMetrics
+      x-scope: none
       security: []
       responses:
         "200": {description: Metrics in the Prometheus text format, content: {text/plain: {schema: {type: string}}}}
@@ -35,6 +38,7 @@ paths:
     get:
       summary: Check whether this node is running
       operationId: probeLive
+      x-scope: none
       security: []
       responses:
         "200": {$ref: "#/components/responses/Probe"}
@@ -43,6 +47,7 @@ paths:
     get:
       summary: Check whether this node is ready for clients
       operationId: probeReady
+      x-scope: none
       security: []
       responses:
         "200": {$ref: "#/components/responses/Probe"}
@@ -51,6 +56,7 @@ paths:
     get:
       summary: Check whether this node accepts writes
       operationId: probePrimary
+      x-scope: none
       security: []
       responses:
         "200": {$ref: "#/components/responses/Probe"}

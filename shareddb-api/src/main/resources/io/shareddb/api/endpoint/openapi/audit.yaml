@@ -3,6 +3,7 @@ paths:
     get:
       summary: List audit log entries
       operationId: listAudit
+      x-scope: operate
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 200}}
         - {name: before, in: query, schema: {type: integer, minimum: 1}, description: Return only entries with a lower number.}
@@ -25,6 +26,7 @@ paths:
     get:
       summary: Export the audit log for offline verification
       operationId: exportAudit
+      x-scope: operate
       responses:
         "200":
           description: >-
@@ -35,6 +37,7 @@ paths:
     post:
       summary: Verify that no audit log entry was removed or altered
       operationId: verifyAudit
+      x-scope: operate
       responses:
         "200":
           description: The audit log is intact

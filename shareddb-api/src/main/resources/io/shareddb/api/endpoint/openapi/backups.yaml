@@ -3,6 +3,7 @@ paths:
     get:
       summary: List the backups on all nodes and in the bucket, and the range of point-in-time recovery
       operationId: listBackups
+      x-scope: read
       responses:
         "200":
           description: The backups, newest first
@@ -29,6 +30,7 @@ paths:
     post:
       summary: Create a backup, on a follower if one is ready
       operationId: createBackup
+      x-scope: operate
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         content:
@@ -47,6 +49,7 @@ paths:
     put:
       summary: Change the backup schedule (BACKUP_AT, BACKUP_KEEP and BACKUP_VERIFY)
       operationId: setBackupSchedule
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       requestBody:
         content:
@@ -63,6 +66,7 @@ paths:
     post:
       summary: Upload a dump as a backup and verify it in a scratch engine
       operationId: uploadBackup
+      x-scope: admin
       parameters:
         - {name: name, in: query, schema: {type: string}}
         - {name: database, in: query, description: The database for a dump without USE. Defaults to INIT_DB_NAME., schema: {type: string}}
@@ -76,11 +80,13 @@ paths:
     get:
       summary: Get the manifest of a backup, including its tables
       operationId: getBackup
+      x-scope: admin
       responses:
         "200": {description: The manifest, content: {application/json: {schema: {$ref: "#/components/schemas/Backup"}}}}
     delete:
       summary: Delete a backup from its node and from the bucket
       operationId: deleteBackup
+      x-scope: admin
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
         - {name: here, in: query, description: Delete the backup only from the node that receives the request., schema: {type: boolean}}
@@ -92,6 +98,7 @@ paths:
     get:
       summary: Download a backup through any node, with Range support
       operationId: downloadBackup
+      x-scope: admin
       responses:
         "200": {description: The file, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
         "206": {description: The requested range of the file, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
@@ -100,6 +107,7 @@ paths:
     post:
       summary: Verify a backup by loading it into a scratch engine and comparing row counts and checksums
       operationId: verifyBackup
+      x-scope: operate
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
         "200": {$ref: "#/components/responses/Previewed"}

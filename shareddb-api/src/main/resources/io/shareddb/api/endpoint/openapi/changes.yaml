@@ -8,6 +8,7 @@ paths:
         is sent first and then once a second, and "end" is sent last. You can resume on any node after the last
         "commit" or "position".
       operationId: getChanges
+      x-scope: operate
       parameters:
         - name: from
           in: query

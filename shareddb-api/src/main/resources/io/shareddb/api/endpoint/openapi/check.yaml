@@ -4,6 +4,7 @@ paths:
       summary: Start a self-check, which compares the data of all nodes
       description: The operation's result contains the outcome, summary and endedAt fields of the report.
       operationId: startCheck
+      x-scope: operate
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         content:
@@ -19,20 +20,11 @@ paths:
       summary: Get the report of the last self-check
       description: Requires the scope admin because the report contains row values.
       operationId: getCheckReport
+      x-scope: admin
       responses:
         "200":
           description: The report
           content: {application/json: {schema: {$ref: "#/components/schemas/CheckReport"}}}
-  /v1/check/steps:
-    post:
-      summary: One step of a check, between nodes
-      description: Internal. Every caller on the management port is refused.
-      operationId: runCheckStep
-      requestBody:
-        content: {application/json: {schema: {type: object, additionalProperties: {}}}}
-      responses:
-        "200": {description: The result of the step}
-        "204": {description: There is no result yet}
 components:
   schemas:
     CheckReport:

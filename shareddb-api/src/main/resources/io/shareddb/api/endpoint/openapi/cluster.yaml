@@ -3,12 +3,14 @@ paths:
     get:
       summary: Get the status of the cluster and its nodes
       operationId: getCluster
+      x-scope: read
       responses:
         "200": {description: The cluster as seen by the responding node, content: {application/json: {schema: {$ref: "#/components/schemas/Cluster"}}}}
   /v1/cluster/switchover:
     post:
       summary: Switch over to another leader
       operationId: switchOver
+      x-scope: operate
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         content:
@@ -25,6 +27,7 @@ paths:
     get:
       summary: List the nodes
       operationId: listNodes
+      x-scope: read
       responses:
         "200":
           description: The nodes, sorted by name
@@ -37,6 +40,7 @@ paths:
     post:
       summary: Add a running node that has the same cluster secret and DISCOVERY=wait
       operationId: addNode
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         required: true
@@ -54,6 +58,7 @@ paths:
     get:
       summary: Get a node with its commit timings and engine settings
       operationId: getNode
+      x-scope: read
       responses:
         "200":
           description: The node
@@ -79,6 +84,7 @@ paths:
     delete:
       summary: Remove a node from the cluster, even if it is down
       operationId: removeNode
+      x-scope: admin
       parameters:
         - {$ref: "#/components/parameters/DryRun"}
         - {$ref: "#/components/parameters/IdempotencyKey"}
@@ -86,27 +92,12 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "202": {$ref: "#/components/responses/Started"}
-  /v1/nodes/{node}/details:
-    parameters: [{$ref: "#/components/parameters/Node"}]
-    get:
-      summary: What only the node knows, as other nodes ask for it
-      operationId: getNodeDetails
-      responses:
-        "200":
-          description: Stages of commits, and variables of its engine
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [stages, variables]
-                properties:
-                  stages: {type: array, items: {$ref: "#/components/schemas/Stage"}}
-                  variables: {type: object, additionalProperties: {type: string}}
   /v1/nodes/{node}/drain:
     parameters: [{$ref: "#/components/parameters/Node"}]
     post:
       summary: Drain a node, so that it does not lead or get new clients until it is resumed or restarted
       operationId: drainNode
+      x-scope: operate
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
@@ -116,6 +107,7 @@ paths:
     post:
       summary: Reseed a node, replacing its data with a copy from another node
       operationId: reseedNode
+      x-scope: operate
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
@@ -125,6 +117,7 @@ paths:
     post:
       summary: Resume a drained node
       operationId: resumeNode
+      x-scope: operate
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       responses:
         "200":

@@ -3,12 +3,14 @@ paths:
     get:
       summary: List the databases and tables that the caller can see
       operationId: getDatabases
+      x-scope: read
       responses:
         "200": {description: "The databases, sorted by name", content: {application/json: {schema: {$ref: "#/components/schemas/Databases"}}}}
   /v1/databases/{database}/tables/{table}:
     get:
       summary: Get the structure of a table
       operationId: getTable
+      x-scope: read
       parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}]
       responses:
         "200": {description: The table structure, content: {application/json: {schema: {$ref: "#/components/schemas/TableStructure"}}}}
@@ -16,6 +18,7 @@ paths:
     get:
       summary: List the rows of a table
       operationId: getRows
+      x-scope: read
       parameters:
         - {$ref: "#/components/parameters/Database"}
         - {$ref: "#/components/parameters/Table"}
@@ -34,6 +37,7 @@ paths:
     post:
       summary: Insert a row
       operationId: insertRow
+      x-scope: write
       parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         required: true
@@ -45,6 +49,7 @@ paths:
     patch:
       summary: Update a row
       operationId: updateRow
+      x-scope: write
       parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Row"}, {$ref: "#/components/parameters/DryRun"}]
       requestBody:
         required: true
@@ -64,6 +69,7 @@ paths:
     delete:
       summary: Delete a row
       operationId: deleteRow
+      x-scope: write
       parameters: [{$ref: "#/components/parameters/Database"}, {$ref: "#/components/parameters/Table"}, {$ref: "#/components/parameters/Row"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
         "200": {$ref: "#/components/responses/RowChanged"}
@@ -75,6 +81,7 @@ paths:
         streamed rows (application/x-ndjson: the columns, the rows, then a summary), or text/csv. An aborted response
         is incomplete.
       operationId: query
+      x-scope: read
       parameters:
         - {$ref: "#/components/parameters/IdempotencyKey"}
         - {name: formulas, in: query, description: "Keep CSV text that a spreadsheet would treat as a formula unchanged. By default, it is prefixed with an apostrophe.", schema: {type: boolean, default: false}}

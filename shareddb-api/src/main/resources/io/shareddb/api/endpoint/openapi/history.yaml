@@ -3,6 +3,7 @@ paths:
     get:
       summary: List transactions, newest first
       operationId: getTransactions
+      x-scope: operate
       parameters:
         - {$ref: "#/components/parameters/HistoryFrom"}
         - {$ref: "#/components/parameters/HistoryTo"}
@@ -20,6 +21,7 @@ paths:
     get:
       summary: Get a histogram of transactions in 120 equal intervals
       operationId: getTransactionHistogram
+      x-scope: operate
       parameters:
         - {$ref: "#/components/parameters/HistoryFrom"}
         - {$ref: "#/components/parameters/HistoryTo"}
@@ -31,6 +33,7 @@ paths:
     get:
       summary: Get a transaction with its rows before and after the change
       operationId: getTransaction
+      x-scope: operate
       parameters:
         - {$ref: "#/components/parameters/TransactionSeq"}
         - {name: offset, in: query, description: The number of rows to skip., schema: {type: integer, minimum: 0, default: 0}}
@@ -41,6 +44,7 @@ paths:
     post:
       summary: Undo a transaction by committing the opposite changes
       operationId: revertTransaction
+      x-scope: operate
       parameters:
         - {$ref: "#/components/parameters/TransactionSeq"}
         - {$ref: "#/components/parameters/DryRun"}

@@ -3,6 +3,7 @@ paths:
     get:
       summary: Get the caller's identity and scope
       operationId: getIdentity
+      x-scope: read
       responses:
         "200": {description: The caller, content: {application/json: {schema: {$ref: "#/components/schemas/Identity"}}}}
     post:
@@ -12,6 +13,7 @@ paths:
         Requests that change something must send the value of shareddb-csrf as X-CSRF-Token. Repeated wrong passwords
         are answered with increasing delays.
       operationId: login
+      x-scope: none
       security: []
       requestBody:
         required: true
@@ -26,6 +28,7 @@ paths:
     delete:
       summary: Log out on all nodes
       operationId: logout
+      x-scope: none
       security: []
       parameters:
         - {name: cookie, in: query, schema: {type: string}, description: Used by nodes to notify each other of a logout.}

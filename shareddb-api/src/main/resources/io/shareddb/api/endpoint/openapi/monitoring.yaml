@@ -7,6 +7,7 @@ paths:
         operation for each change of an operation. A client that reconnects with Last-Event-ID receives the events
         that it missed.
       operationId: listEvents
+      x-scope: read
       parameters:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
         - {name: kind, in: query, schema: {type: string}}
@@ -25,6 +26,7 @@ paths:
     get:
       summary: Get the metrics history for charts
       operationId: getMetrics
+      x-scope: read
       parameters:
         - {name: range, in: query, description: For example 15m or 1h. The maximum is 24h., schema: {type: string, default: 1h}}
         - {name: here, in: query, description: Return only the values that this node recorded., schema: {type: boolean}}
@@ -50,26 +52,6 @@ paths:
                       type: object
                       required: [at, text]
                       properties: {at: {type: integer}, text: {type: string}}
-  /v1/nodes/{node}/report:
-    get:
-      summary: What only this node knows, as the other nodes ask for it once a second
-      operationId: getNodeReport
-      parameters:
-        - {name: node, in: path, required: true, schema: {type: string}}
-        - {name: after, in: query, description: Id of the last event that the caller got from this node., schema: {type: string}}
-      responses:
-        "200":
-          description: Its figures, events and operations
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [figures, leadership, events, operations]
-                properties:
-                  figures: {type: [object, "null"]}
-                  leadership: {type: [object, "null"]}
-                  events: {type: array, items: {$ref: "#/components/schemas/Event"}}
-                  operations: {type: array, items: {$ref: "#/components/schemas/Operation"}}
 components:
   schemas:
     Event:

@@ -3,6 +3,7 @@ paths:
     get:
       summary: List the operations of all nodes, newest first
       operationId: listOperations
+      x-scope: read
       responses:
         "200":
           description: Running and recently finished operations
@@ -19,11 +20,13 @@ paths:
     get:
       summary: Get the progress of an operation on any node
       operationId: getOperation
+      x-scope: read
       responses:
         "200": {description: The operation, content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}}
     delete:
       summary: Cancel an operation unless it has finished
       operationId: cancelOperation
+      x-scope: operate
       responses:
         "200": {description: The operation, content: {application/json: {schema: {$ref: "#/components/schemas/Operation"}}}}
 components:

@@ -4,6 +4,7 @@ paths:
       deprecated: true
       summary: List backups; replaced by GET /v1/backups
       operationId: originalListBackups
+      x-scope: read
       responses:
         "200":
           description: The backups, each with fileName, fileSize and createdDateTime
@@ -13,6 +14,7 @@ paths:
       deprecated: true
       summary: Download a backup; replaced by GET /v1/backups/{id}/file
       operationId: originalDownloadBackup
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/BackupId"}]
       responses:
         "200": {description: The file, content: {application/octet-stream: {schema: {type: string, format: binary}}}}
@@ -21,6 +23,7 @@ paths:
       deprecated: true
       summary: Upload a dump as the body or as the form field sqlFile; replaced by POST /v1/backups/upload
       operationId: originalUploadBackup
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}, {name: name, in: query, schema: {type: string}}, {name: database, in: query, schema: {type: string}}]
       requestBody: {content: {application/octet-stream: {schema: {type: string, format: binary}}}}
       responses: {"200": {$ref: "#/components/responses/OriginalDone"}}
@@ -29,6 +32,7 @@ paths:
       deprecated: true
       summary: Create a backup; replaced by POST /v1/backups
       operationId: originalCreateBackup
+      x-scope: operate
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       responses: {"200": {$ref: "#/components/responses/OriginalDone"}}
   /deletebackup:
@@ -36,6 +40,7 @@ paths:
       deprecated: true
       summary: Delete a backup; replaced by DELETE /v1/backups/{id}
       operationId: originalDeleteBackup
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       requestBody: {content: {application/json: {schema: {type: object, properties: {filename: {type: string}}}}}}
       responses: {"200": {$ref: "#/components/responses/OriginalDone"}}
@@ -44,6 +49,7 @@ paths:
       deprecated: true
       summary: Restore a backup; replaced by POST /v1/backups/{id}/restore
       operationId: originalRestoreBackup
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       requestBody: {content: {application/json: {schema: {type: object, properties: {filename: {type: string}}}}}}
       responses: {"200": {$ref: "#/components/responses/OriginalDone"}}
@@ -52,6 +58,7 @@ paths:
       deprecated: true
       summary: Restore to a transaction; replaced by POST /v1/restore
       operationId: originalRollBack
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       requestBody: {content: {application/json: {schema: {type: object, properties: {seqNo: {type: integer}}}}}}
       responses: {"200": {$ref: "#/components/responses/OriginalDone"}}

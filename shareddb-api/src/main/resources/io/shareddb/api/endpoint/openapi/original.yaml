@@ -4,6 +4,7 @@ paths:
       deprecated: true
       summary: Get the cluster status; replaced by GET /v1/cluster
       operationId: originalStatus
+      x-scope: read
       responses:
         "200":
           description: The cluster
@@ -23,6 +24,7 @@ paths:
       deprecated: true
       summary: List the nodes; replaced by GET /v1/nodes
       operationId: originalNodes
+      x-scope: read
       responses:
         "200": {description: All nodes, content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/OriginalNode"}}}}}
   /getLogDateRange:
@@ -30,6 +32,7 @@ paths:
       deprecated: true
       summary: Get the time range of this node's transaction history
       operationId: originalLogDates
+      x-scope: read
       responses:
         "200": {description: "Milliseconds since 1970, or an empty object if the history is empty", content: {application/json: {schema: {type: object, properties: {min_timestamp: {type: integer}, max_timestamp: {type: integer}}}}}}
   /getLogsByTime:
@@ -37,6 +40,7 @@ paths:
       deprecated: true
       summary: List transactions; replaced by GET /v1/transactions
       operationId: originalLog
+      x-scope: read
       parameters:
         - {name: starttime, in: query, required: true, description: Milliseconds since 1970., schema: {type: integer}}
         - {name: length, in: query, required: true, description: Milliseconds., schema: {type: integer}}
@@ -51,6 +55,7 @@ paths:
       deprecated: true
       summary: Check whether the caller is logged in; replaced by GET /v1/login
       operationId: originalIsLoggedIn
+      x-scope: read
       responses:
         "200": {description: "OK", content: {text/plain: {schema: {type: string}}}}
   /logout:
@@ -58,6 +63,7 @@ paths:
       deprecated: true
       summary: Log out; replaced by DELETE /v1/login
       operationId: originalLogout
+      x-scope: none
       security: []
       responses:
         "204": {description: Done}
@@ -66,6 +72,7 @@ paths:
       deprecated: true
       summary: Read a secret; replaced by GET /v1/secrets/{name}
       operationId: originalReadSecret
+      x-scope: none
       parameters: [{$ref: "#/components/parameters/originalKey"}]
       responses:
         "200": {description: The value, content: {text/plain: {schema: {type: string}}}}
@@ -73,6 +80,7 @@ paths:
       deprecated: true
       summary: Store a secret; replaced by PUT /v1/secrets/{name}
       operationId: originalWriteSecret
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/originalKey"}]
       requestBody: {content: {application/json: {schema: {type: object, required: [value], properties: {value: {type: string}}}}}}
       responses:
@@ -81,6 +89,7 @@ paths:
       deprecated: true
       summary: Delete a secret; replaced by DELETE /v1/secrets/{name}
       operationId: originalDeleteSecret
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/originalKey"}]
       responses:
         "204": {description: The secret was deleted}

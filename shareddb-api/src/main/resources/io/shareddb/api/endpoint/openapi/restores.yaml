@@ -7,6 +7,7 @@ paths:
         "definitions"}, and a restore to undoSeq undoes it. A dry run returns 200 with the preview. A slow dry run
         returns 202 with an operation whose result is the preview.
       operationId: rollBack
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         content:
@@ -25,6 +26,7 @@ paths:
     post:
       summary: Restore a backup or an uploaded dump, with the same responses as POST /v1/restore
       operationId: restoreBackup
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         content:
@@ -37,6 +39,7 @@ paths:
     get:
       summary: Get a recent restore preview, including its example rows
       operationId: getPreview
+      x-scope: admin
       parameters: [{name: id, in: path, required: true, schema: {type: string}}]
       responses:
         "200": {$ref: "#/components/responses/RestorePreviewed"}
@@ -44,6 +47,7 @@ paths:
     get:
       summary: List the branches of this node with their passwords
       operationId: listBranches
+      x-scope: admin
       responses:
         "200":
           description: The branches, oldest first
@@ -56,6 +60,7 @@ paths:
     post:
       summary: Create a branch, which is a scratch engine with an earlier state, on this node
       operationId: createBranch
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         content:
@@ -72,6 +77,7 @@ paths:
     delete:
       summary: Delete a branch before it expires
       operationId: deleteBranch
+      x-scope: admin
       parameters: [{name: id, in: path, required: true, schema: {type: string}}, {$ref: "#/components/parameters/DryRun"}]
       responses:
         "200": {$ref: "#/components/responses/Previewed"}

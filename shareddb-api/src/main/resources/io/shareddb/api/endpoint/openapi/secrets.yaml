@@ -3,6 +3,7 @@ paths:
     get:
       summary: List secrets without their values
       operationId: listSecrets
+      x-scope: admin
       responses:
         "200":
           description: The secrets, sorted by name
@@ -18,6 +19,7 @@ paths:
       description: >-
         Requires the scope secrets or admin. If SECRETS_BY_ADDRESS is set, clients in ALLOWED_CLIENTS need no login.
       operationId: readSecret
+      x-scope: none
       parameters:
         - {$ref: "#/components/parameters/SecretName"}
         - {name: version, in: query, schema: {type: integer, minimum: 1}, description: Defaults to the latest version.}
@@ -39,6 +41,7 @@ paths:
       summary: Store a new version of a secret
       description: The last ten versions are kept.
       operationId: storeSecret
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/SecretName"}, {$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         required: true
@@ -57,6 +60,7 @@ paths:
     delete:
       summary: Delete a secret with all its versions
       operationId: deleteSecret
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/SecretName"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
         "200": {$ref: "#/components/responses/Previewed"}

@@ -6,12 +6,14 @@ paths:
         Accounts without the PROCESS privilege see only their own sessions. The response lists nodes that did not
         respond in time.
       operationId: getSessions
+      x-scope: read
       responses:
         "200": {description: "The sessions, sorted by id", content: {application/json: {schema: {$ref: "#/components/schemas/Sessions"}}}}
   /v1/sessions/{id}:
     delete:
       summary: Kill a session, like KILL
       operationId: killSession
+      x-scope: read
       parameters: [{$ref: "#/components/parameters/sessionId"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
@@ -20,52 +22,14 @@ paths:
     delete:
       summary: Kill a session's current statement, like KILL QUERY
       operationId: killQuery
+      x-scope: read
       parameters: [{$ref: "#/components/parameters/sessionId"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
         "204": {description: "The statement was killed, or the session was idle"}
-  /v1/nodes/{node}/sessions:
-    get:
-      summary: Sessions of one node's proxy
-      description: Also those that other nodes have there to reach this one's engine. /v1/sessions puts them together.
-      operationId: getSessionsOfNode
-      parameters: [{$ref: "#/components/parameters/sessionNode"}]
-      responses:
-        "200":
-          description: In no order
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [items]
-                properties:
-                  items:
-                    type: array
-                    items:
-                      type: object
-                      required: [session, peer, worksAs]
-                      properties:
-                        session: {$ref: "#/components/schemas/Session"}
-                        peer: {type: boolean, description: It is another node's.}
-                        worksAs: {type: [string, "null"], description: The session that its node has at the leader for it.}
-  /v1/nodes/{node}/sessions/{id}:
-    delete:
-      summary: End a session of one node
-      operationId: killSessionOfNode
-      parameters: [{$ref: "#/components/parameters/sessionNode"}, {$ref: "#/components/parameters/sessionId"}]
-      responses:
-        "204": {description: It is ended}
-  /v1/nodes/{node}/sessions/{id}/query:
-    delete:
-      summary: End the statement of a session of one node
-      operationId: killQueryOfNode
-      parameters: [{$ref: "#/components/parameters/sessionNode"}, {$ref: "#/components/parameters/sessionId"}]
-      responses:
-        "204": {description: "It is ended, or the session had none"}
 components:
   parameters:
     sessionId: {name: id, in: path, required: true, schema: {type: string, pattern: "^[0-9]+$"}}
-    sessionNode: {name: node, in: path, required: true, description: Id or name of the node., schema: {type: string}}
   schemas:
     Sessions:
       type: object

@@ -3,6 +3,7 @@ paths:
     get:
       summary: List this node's settings and the values that differ on other nodes
       operationId: getConfig
+      x-scope: read
       parameters:
         - {name: here, in: query, description: Do not query other nodes., schema: {type: boolean}}
       responses:
@@ -26,6 +27,7 @@ paths:
     patch:
       summary: Change settings on all nodes, immediately and persistently
       operationId: changeConfig
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       requestBody:
         content:
@@ -51,6 +53,7 @@ paths:
     get:
       summary: List the access rules and certificates
       operationId: getAccess
+      x-scope: read
       responses:
         "200":
           description: The rules and certificates of this node
@@ -76,6 +79,7 @@ paths:
     get:
       summary: Check whether clients can connect from an address
       operationId: checkAccess
+      x-scope: read
       parameters: [{name: address, in: query, required: true, schema: {type: string}}]
       responses:
         "200":

@@ -4,6 +4,7 @@ paths:
       summary: Get statement statistics by digest
       description: Covers the clients of all nodes since each node started. Accounts need the PROCESS privilege.
       operationId: getStatements
+      x-scope: read
       parameters: [{$ref: "#/components/parameters/statementRange"}]
       responses:
         "200": {description: "The statements, sorted by total time in descending order", content: {application/json: {schema: {$ref: "#/components/schemas/Statements"}}}}
@@ -13,28 +14,12 @@ paths:
       description: >-
         Nodes keep the slowest statements of each hour. Accounts without the PROCESS privilege see only their own.
       operationId: getSlowStatements
+      x-scope: read
       parameters: [{$ref: "#/components/parameters/statementRange"}]
       responses:
         "200": {description: "The statements, newest first", content: {application/json: {schema: {$ref: "#/components/schemas/SlowStatements"}}}}
-  /v1/nodes/{node}/statements:
-    get:
-      summary: What one node has counted
-      description: /v1/statements adds it up.
-      operationId: getStatementsOfNode
-      parameters: [{$ref: "#/components/parameters/statementNode"}, {$ref: "#/components/parameters/statementRange"}]
-      responses:
-        "200": {description: In no order, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object}}}}}}}
-  /v1/nodes/{node}/statements/slow:
-    get:
-      summary: Slow statements of one node
-      description: Also those of other nodes that its engine executed. /v1/statements/slow puts them together.
-      operationId: getSlowStatementsOfNode
-      parameters: [{$ref: "#/components/parameters/statementNode"}, {$ref: "#/components/parameters/statementRange"}]
-      responses:
-        "200": {description: The last one first, content: {application/json: {schema: {type: object, required: [items], properties: {items: {type: array, items: {type: object}}}}}}}
 components:
   parameters:
-    statementNode: {name: node, in: path, required: true, description: Id or name of the node., schema: {type: string}}
     statementRange: {name: range, in: query, description: "The period until now, from 1m to 7d. Periods longer than an hour start at a full hour.", schema: {type: string, pattern: "^[0-9]{1,4}[mhd]$", default: 1h}}
   schemas:
     Statements:

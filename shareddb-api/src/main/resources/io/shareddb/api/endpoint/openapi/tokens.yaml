@@ -3,6 +3,7 @@ paths:
     get:
       summary: List API tokens
       operationId: listTokens
+      x-scope: admin
       responses:
         "200":
           description: The API tokens, newest first
@@ -16,6 +17,7 @@ paths:
       summary: Create an API token
       description: The API token is shown only once, in this response.
       operationId: createToken
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         required: true
@@ -48,6 +50,7 @@ paths:
       summary: Revoke an API token
       description: Nodes may accept the API token for up to five more seconds.
       operationId: revokeToken
+      x-scope: admin
       parameters:
         - {name: token, in: path, required: true, schema: {type: string}, description: The id of the API token.}
         - {$ref: "#/components/parameters/DryRun"}

@@ -35,7 +35,7 @@ record SelfCheckScenario(TestCluster cluster) {
         assertThat(repaired.path("repaired")).extracting(JsonNode::asText).containsExactly("node" + (leader + 1));
         assertThat(cluster.leader().index()).isNotEqualTo(leader);
         Poll.until("the warning is gone", LIMIT, () -> !health().contains("self-check"));
-        assertThat(api().send("POST", "/v1/check/steps", "{}").status()).isEqualTo(403);
+        assertThat(api().send("POST", "/v1/check/steps", "{}").status()).isEqualTo(404);
         schemaChangeInARoutineIsChecked();
         scheduleStartsACheck();
     }
