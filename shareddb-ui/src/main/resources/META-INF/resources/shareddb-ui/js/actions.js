@@ -19,7 +19,7 @@ export const drain = (id) =>
     preview: true,
     request: endpoints.drain(id),
     success: `${id} is drained`,
-    text: 'It gets no new clients and cannot lead, but keeps replicating. Use it before maintenance.',
+    text: 'The node gets no new clients and cannot become the leader, but keeps replicating. Drain a node before maintenance.',
   });
 export const resume = (id) =>
   confirmAction({
@@ -27,7 +27,7 @@ export const resume = (id) =>
     action: 'Resume',
     request: endpoints.resume(id),
     success: `${id} serves clients again`,
-    text: 'It takes clients again and may lead.',
+    text: 'The node accepts clients again and can become the leader.',
   });
 export const reseed = (id) =>
   confirmAction({
@@ -37,7 +37,7 @@ export const reseed = (id) =>
     preview: true,
     typeToConfirm: id,
     request: endpoints.reseed(id),
-    text: 'Replaces all data of this node with a fresh copy from another one.',
+    text: 'Replaces all data on this node with a copy from another node.',
   });
 export const removeNode = (id) =>
   confirmAction({
@@ -48,13 +48,13 @@ export const removeNode = (id) =>
     typeToConfirm: id,
     request: endpoints.removeNode(id),
     success: `${id} was removed`,
-    text: 'The node leaves the cluster. Its disk is not erased; to come back it joins as a new node.',
+    text: 'The node leaves the cluster. Its files are not deleted. To return, it must join as a new node.',
     onDone: () => navigate('nodes'),
   });
 /** Why a node cannot do something now: { switchover, leave }, each a reason or null. */
 export function nodeLimits(node, cluster) {
-  const noScope = may('operate') ? null : 'Your account may not change nodes';
-  const noLeader = noScope ?? (cluster.leader ? null : 'There is no leader, so nothing can be changed now');
+  const noScope = may('operate') ? null : 'Your account is not allowed to manage nodes';
+  const noLeader = noScope ?? (cluster.leader ? null : 'The cluster has no leader, so nodes cannot be changed now');
   const leads = node.id === cluster.leader;
   return {
     any: noLeader,

@@ -22,8 +22,8 @@ function askForLogin() {
 const UNREACHABLE = {
   status: 0,
   code: 'unreachable',
-  title: 'This node does not answer',
-  detail: 'Check the network, or open these pages on another node.',
+  title: 'This node is unreachable',
+  detail: 'Check the network, or open the web UI on another node.',
 };
 
 function unreachable(error) {
@@ -50,7 +50,7 @@ export async function send({ method, path, body, file }, signal) {
   try {
     answer = text ? JSON.parse(text) : null;
   } catch {
-    throw { status: response.status, code: 'not-json', title: 'The answer is not from Shared DB', detail: text.slice(0, 200) };
+    throw { status: response.status, code: 'not-json', title: 'The response is not from Shared DB', detail: text.slice(0, 200) };
   }
   if (!response.ok) throw answer ?? { status: response.status, title: `${method} ${path} failed`, detail: response.statusText };
   return answer;

@@ -100,10 +100,10 @@ function ConnectionLost() {
   return html`<div class="message error" role="alert">
     <${Icon} name="error" />
     <div>
-      <b>${cluster.answeredBy} does not answer</b>
+      <b>${cluster.answeredBy} is unreachable</b>
       <p>
-        What you see is from <${TimeAgo} at=${now} />. This page keeps trying.
-        ${others.length > 0 && ' The other nodes have the same pages:'}
+        This page was last updated <${TimeAgo} at=${now} /> and keeps trying to reconnect.
+        ${others.length > 0 && ' The web UI is also available on the other nodes:'}
         ${others.map((node) => html`${' '}<a key=${node.id} href=${`${node.console}/${location.hash}`}>${node.id}</a>`)}
       </p>
     </div>
@@ -117,10 +117,10 @@ function ShownPage({ page, ...view }) {
   useLayoutEffect(() => {
     if (page) loadPage(page);
   }, []);
-  if (!page) return html`<${Page} title="There is no such page" lead="Choose one from the menu." />`;
+  if (!page) return html`<${Page} title="Page not found" lead="Choose a page from the menu." />`;
   if (!loaded) return html`<${Page} title=${page.name}><${Skeleton} /></${Page}>`;
   if (error || loaded.error) {
-    const problem = { title: `The page ${page.name} failed`, detail: String(error ?? loaded.error) };
+    const problem = { title: `Cannot show the ${page.name} page`, detail: String(error ?? loaded.error) };
     return html`<${ErrorMessage} error=${problem} retry=${error ? retry : () => location.reload()} />`;
   }
   return html`<${loaded.component} ...${view} />`;

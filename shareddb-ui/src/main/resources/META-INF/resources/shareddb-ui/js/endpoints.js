@@ -26,7 +26,7 @@ export const dryRun = (request) => ({
   cli: request.cli && `${request.cli.replace(' --wait', '')} --dry-run`,
 });
 
-// Session of this browser
+// Login
 export const whoAmI = () => get('/v1/login');
 export const login = (user, password) => endpoint('POST', '/v1/login', { body: { user, password } });
 export const logout = () => endpoint('DELETE', '/v1/login');
@@ -34,28 +34,28 @@ export const logout = () => endpoint('DELETE', '/v1/login');
 // Cluster and nodes
 export const cluster = () => get('/v1/cluster', 'status');
 export const metrics = (range) => get('/v1/metrics', `status --history ${range}`, { range });
-export const node = (id) => get(`/v1/nodes/${encodeURIComponent(id)}`, `nodes ${shellQuote(id)}`);
-export const removeNode = (id) => endpoint('DELETE', `/v1/nodes/${id}`, { cli: `remove ${id}` });
-export const switchover = (to) => endpoint('POST', '/v1/cluster/switchover', { body: { to }, cli: `switchover ${to}` });
-export const drain = (id) => endpoint('POST', `/v1/nodes/${id}/drain`, { cli: `drain ${id}` });
-export const resume = (id) => endpoint('POST', `/v1/nodes/${id}/resume`, { cli: `resume ${id}` });
-export const reseed = (id) => endpoint('POST', `/v1/nodes/${id}/reseed`, { cli: `reseed ${id} --wait` });
-export const events = () => get('/v1/events', 'events');
-export const operation = (id) => get(`/v1/operations/${id}`, `operations ${id}`);
-export const cancelOperation = (id) => endpoint('DELETE', `/v1/operations/${id}`, { cli: `cancel ${id}` });
+export const node = (id) => get(`/v1/nodes/${encodeURIComponent(id)}`, `node show ${shellQuote(id)}`);
+export const removeNode = (id) => endpoint('DELETE', `/v1/nodes/${id}`, { cli: `node remove ${id}` });
+export const switchover = (to) => endpoint('POST', '/v1/cluster/switchover', { body: { to }, cli: `cluster switchover ${to}` });
+export const drain = (id) => endpoint('POST', `/v1/nodes/${id}/drain`, { cli: `node drain ${id}` });
+export const resume = (id) => endpoint('POST', `/v1/nodes/${id}/resume`, { cli: `node resume ${id}` });
+export const reseed = (id) => endpoint('POST', `/v1/nodes/${id}/reseed`, { cli: `node reseed ${id} --wait` });
+export const events = () => get('/v1/events', 'event list');
+export const operation = (id) => get(`/v1/operations/${id}`, `operation show ${id}`);
+export const cancelOperation = (id) => endpoint('DELETE', `/v1/operations/${id}`, { cli: `operation cancel ${id}` });
 
 // History
 const since = ({ range, from, to, ...filter }) => ({ range: from ? '' : range, from, to, ...filter });
 export const transactionHistogram = (filter) => get('/v1/transactions/histogram', undefined, since(filter));
 export const transactions = (filter) => {
   const { range, from, to, ...rest } = filter;
-  return get('/v1/transactions', `log${flags({ since: from ?? range, until: to, ...rest })}`, since(filter));
+  return get('/v1/transactions', `transaction list${flags({ since: from ?? range, until: to, ...rest })}`, since(filter));
 };
-export const transaction = (seq) => get(`/v1/transactions/${encodeURIComponent(seq)}`, `log ${shellQuote(seq)}`);
-export const revertTransaction = (seq, onConflict) =>
+export const transaction = (seq) => get(`/v1/transactions/${encodeURIComponent(seq)}`, `transaction show ${shellQuote(seq)}`);
+export const undoTransaction = (seq, onConflict) =>
   endpoint('POST', `${transaction(seq).path}/undo`, {
     body: { onConflict },
-    cli: `undo ${shellQuote(seq)} --on-conflict ${onConflict}`,
+    cli: `transaction undo ${shellQuote(seq)} --on-conflict ${onConflict}`,
   });
 
 // Backups and restores
@@ -82,11 +82,11 @@ export const saveSchedule = ({ at, keep, verify }) =>
   });
 /** `only`: one database or database.table; empty for all. */
 const restore = (path, at, only, body) =>
-  endpoint('POST', path, { body: { ...body, ...(only && { only: [only] }) }, cli: `restore${flags({ at, only })} --wait` });
+  endpoint('POST', path, { body: { ...body, ...(only && { only: [only] }) }, cli: `cluster restore${flags({ at, table: only })} --wait` });
 export const restorePreview = (id) => get(`/v1/previews/${encodeURIComponent(id)}`);
 export const restoreBackup = (id, only) => restore(`${backupPath(id)}/restore`, id, only);
 /** `to`: a sequence number or a time. */
-export const rollback = (to, only) => restore('/v1/restore', to, only, { [/^\d+$/.test(to) ? 'toSeq' : 'toTime']: to });
+export const restoreTo = (to, only) => restore('/v1/restore', to, only, { [/^\d+$/.test(to) ? 'toSeq' : 'toTime']: to });
 
 // Data and queries
 const quoted = (name) => `\`${name.replaceAll('`', '``')}\``;
@@ -174,26 +174,26 @@ export const query = ({ sql, database, parameters = {}, consistency, write, limi
   });
 
 // Sessions and statements
-export const sessions = () => get('/v1/sessions', 'sessions');
-export const killSession = (id) => endpoint('DELETE', `/v1/sessions/${id}`, { cli: `kill ${id}` });
-export const killQuery = (id) => endpoint('DELETE', `/v1/sessions/${id}/query`, { cli: `kill ${id} --query` });
-export const statements = (range) => get('/v1/statements', `statements --since ${shellQuote(range)}`, { range });
+export const sessions = () => get('/v1/sessions', 'session list');
+export const killSession = (id) => endpoint('DELETE', `/v1/sessions/${id}`, { cli: `session kill ${id}` });
+export const killQuery = (id) => endpoint('DELETE', `/v1/sessions/${id}/query`, { cli: `session kill ${id} --query` });
+export const statements = (range) => get('/v1/statements', `statement list --since ${shellQuote(range)}`, { range });
 export const slowStatements = (range) =>
-  get('/v1/statements/slow', `statements --slow --since ${shellQuote(range)}`, { range });
+  get('/v1/statements/slow', `statement list --slow --since ${shellQuote(range)}`, { range });
 
 // Audit log, secrets, tokens
-export const audit = () => get('/v1/audit', 'audit');
+export const audit = () => get('/v1/audit', 'audit list');
 export const verifyAudit = () => endpoint('POST', '/v1/audit/verify', { cli: 'audit verify' });
-export const config = () => get('/v1/settings', 'config');
-export const saveConfig = (values) =>
+export const settings = () => get('/v1/settings', 'setting list');
+export const saveSettings = (values) =>
   endpoint('PATCH', '/v1/settings', {
     body: values,
-    cli: `config set ${Object.entries(values)
+    cli: `setting set ${Object.entries(values)
       .map(([name, value]) => `${name}=${shellQuote(value)}`)
       .join(' ')}`,
   });
-export const access = () => get('/v1/access', 'config access');
-export const checkAddress = (address) => get('/v1/access/check', `config check-address ${address}`, { address });
+export const access = () => get('/v1/access', 'setting access');
+export const checkAddress = (address) => get('/v1/access/check', `setting check-address ${address}`, { address });
 export const secrets = () => get('/v1/secrets', 'secret list');
 const secretPath = (name) => `/v1/secrets/${encodeURIComponent(name)}`;
 export const readSecret = (name) => get(secretPath(name), `secret get ${shellQuote(name)}`);

@@ -9,7 +9,7 @@ export const PAGES = [
   { path: 'query', name: 'Query', icon: 'query', group: 'Database' },
   { path: 'sessions', name: 'Sessions', icon: 'sessions', group: 'Database' },
   { path: 'statements', name: 'Statements', icon: 'statements', group: 'Database' },
-  { path: 'time-machine', name: 'Time machine', icon: 'history', group: 'History' },
+  { path: 'transactions', name: 'Transactions', icon: 'history', group: 'History' },
   { path: 'backups', name: 'Backups', icon: 'backups', group: 'History' },
   { path: 'settings', name: 'Settings', icon: 'settings', group: 'Administration' },
 ];

@@ -34,7 +34,7 @@ final class Browser implements AutoCloseable {
             "nodes/node1",
             "events",
             "events?view=audit",
-            "time-machine",
+            "transactions",
             "data/shop/customers",
             "data/shop/customers?view=structure",
             "query",

@@ -179,7 +179,7 @@ final class PageFigures implements Callable<Integer> {
                 () -> page.dblclick("[role=gridcell]:has-text('0xff')"),
                 "dialog pre");
         browser.open(address("query"));
-        browser.field("Rows at most").selectOption("100000");
+        browser.field("Row limit").selectOption("100000");
         String sql = "SELECT id, c2, c3, c4, MD5(id), NOW() FROM page_figures.wide";
         time(browser, "result of 100,000 rows", "query", () -> browser.run(sql), "[aria-rowcount='100001']");
     }

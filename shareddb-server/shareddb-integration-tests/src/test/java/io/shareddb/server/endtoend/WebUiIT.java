@@ -146,10 +146,10 @@ class WebUiIT {
         assertWholeAndAccessible();
 
         execute("INSERT INTO prices VALUES (3, 9)", "UPDATE prices SET cents = 0");
-        browser.open(address(0, "time-machine?table=shop.prices&kind=update"));
+        browser.open(address(0, "transactions?table=shop.prices&kind=update"));
         browser.page().locator(".transaction-list a").first().click();
         link("Query before it").click();
-        awaitText("This tab reads the past");
+        awaitText("This tab reads the data as of");
         browser.run("SELECT SUM(cents) FROM shop.prices");
         cell("789").waitFor();
         button("Back to now").click();
@@ -157,13 +157,13 @@ class WebUiIT {
         cell("0").waitFor();
 
         browser.page().goBack();
-        link("Roll back to before it").click();
+        link("Restore to before it").click();
         awaitText("Nothing has changed yet");
         assertThat(browser.page().locator("ins").allTextContents()).containsExactlyInAnyOrder("700", "80", "9");
         assertWholeAndAccessible();
         assertPricesOnAllEngines("0", "0", "0");
-        button("Roll back …").click();
-        typeNameAndConfirm("Roll back");
+        button("Restore …").click();
+        typeNameAndConfirm("Restore");
         link("Undo …").waitFor();
         assertPricesOnAllEngines("700", "80", "9");
 
@@ -234,7 +234,7 @@ class WebUiIT {
         Processes.kill(node.operatorPid());
         browser.page()
                 .getByRole(AriaRole.ALERT)
-                .filter(new Locator.FilterOptions().setHasText(node.name() + " does not answer"))
+                .filter(new Locator.FilterOptions().setHasText(node.name() + " is unreachable"))
                 .getByRole(AriaRole.LINK)
                 .first()
                 .click();
@@ -248,7 +248,7 @@ class WebUiIT {
         browser.page().keyboard().type("Utrecht");
         browser.page().keyboard().press("Enter");
         button("Save").click();
-        browser.page().getByText("Saved as of transaction").waitFor();
+        browser.page().getByText("Saved (transaction").waitFor();
         for (TestNode node : cluster.nodes()) {
             try (Connection connection = node.connect("shop");
                     Statement statement = connection.createStatement()) {
@@ -390,14 +390,14 @@ class WebUiIT {
         body.fill("short");
         confirm("Keep");
         button("Save").click();
-        awaitText("Saved as of transaction");
+        awaitText("Saved (transaction");
         cell("short").waitFor();
     }
 
     @Test
     void aLinkBringsItsQueryWithDatabaseAndParameters() {
         browser.open(address(0, "%E0%A")); // cut off
-        awaitText("There is no such page");
+        awaitText("Page not found");
         browser.open(address(0, "query"));
         browser.open(address(0, "query?database=shop&:id=2&sql=SELECT+name+FROM+customers+WHERE+id+%3D+:id"));
         button("Run").click();

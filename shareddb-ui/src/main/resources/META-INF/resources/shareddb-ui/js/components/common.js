@@ -156,7 +156,7 @@ export function SqlText({ text, children }) {
 /** Says which nodes did not add their part to `what`. */
 export const Missing = ({ what, nodes }) => nodes?.length > 0 && html`<div class="message warn" role="status">
   <${Icon} name="warn" />
-  <p>${what} of ${nodes.join(' and ')} are missing: no answer.</p>
+  <p>${what} of ${nodes.join(' and ')} are missing because the request timed out.</p>
 </div>`;
 
 /** An age that keeps counting; the exact time is its tooltip. */
@@ -202,8 +202,8 @@ export function NodeBadge({ node }) {
 export const isLagging = (node) => node.lagTransactions > 100;
 /** Replication lag in words; up to 100 transactions count as up to date. */
 export function lagText({ state, lagTransactions, lagSeconds }) {
-  if (state === 'LEADING') return 'Takes writes';
-  if (!['FOLLOWING', 'DRAINING'].includes(state)) return state === 'UNREACHABLE' ? 'No answer' : 'Not in service';
+  if (state === 'LEADING') return 'Accepts writes';
+  if (!['FOLLOWING', 'DRAINING'].includes(state)) return state === 'UNREACHABLE' ? 'No response' : 'Not in service';
   if (lagTransactions === null || lagTransactions === undefined) return 'Lag unknown';
   return lagTransactions <= 100 ? 'Up to date' : `${number(lagTransactions)} behind (${duration((lagSeconds ?? 0) * 1000)})`;
 }
@@ -216,7 +216,7 @@ export const Progress = ({ percent, label }) =>
 
 export const Empty = ({ title, action, children }) => html`<div class="empty"><b>${title}</b><p>${children}</p>${action}</div>`;
 
-export const NotAllowed = ({ what }) => html`<${Empty} title=${`Your account may not ${what}`}>
+export const NotAllowed = ({ what }) => html`<${Empty} title=${`Your account is not allowed to ${what}`}>
   Log in with an account that has all privileges, such as root.
 </${Empty}>`;
 
@@ -280,7 +280,7 @@ export function ShellCommand({ request }) {
   const texts = { ...(request.cli && { CLI: request.cli }), curl: curl(request) };
   const shown = shell === 'cli' && request.cli ? 'CLI' : 'curl';
   return html`<div class="shell-command">
-    <div role="group" aria-label="Kind of command">
+    <div role="group" aria-label="Command type">
       ${Object.keys(texts).map((name) => html`<button type="button" key=${name} aria-pressed=${name === shown}
           onClick=${() => setPreference({ shell: name.toLowerCase() })}>
         ${name}

@@ -4,7 +4,7 @@ import { html } from '../preact.js';
 const PATHS = {
   history: 'M2.5 8a5.5 5.5 0 1 0 1.8-4.1M2.5 2.5v3h3M8 5v3.2l2.2 1.3',
   reload: 'M13.5 8a5.5 5.5 0 1 1-1.6-3.9l1.6 1.4M13.5 2v3.5H10',
-  revert: 'M5.5 3 2.5 6l3 3M2.5 6h7a3.5 3.5 0 0 1 0 7H6',
+  undo: 'M5.5 3 2.5 6l3 3M2.5 6h7a3.5 3.5 0 0 1 0 7H6',
   overview: 'M2 4h5c3 0 3 4 6 4h1M2 8h12M2 12h5c3 0 3-4 6-4',
   nodes: 'M3 2.5h10v4H3zM3 9.5h10v4H3zM5.5 4.5h.01M5.5 11.5h.01',
   data: 'M2.5 3h11v10h-11zM2.5 6.3h11M6.3 6.3V13',

@@ -1,4 +1,4 @@
-// What a rollback or the restore of a backup would change, the button that does it, and the way to undo it.
+// Previews and runs a point-in-time recovery or the restore of a backup, and offers to undo it.
 import { html, useEffect, useState, useStore } from '../preact.js';
 import { live, send, useApi } from '../api.js';
 import * as endpoints from '../endpoints.js';
@@ -9,9 +9,9 @@ import { confirmAction, OperationProgress } from './dialog.js';
 import { RowChanges, RowCounts } from './row-changes.js';
 
 const POLL_MILLIS = 500;
-const ACTIONS = { patch: 'Rows change', reload: 'Is replaced', create: 'Is created', drop: 'Is dropped' };
+const ACTIONS = { patch: 'Change rows', reload: 'Replace table', create: 'Create table', drop: 'Drop table' };
 
-export const rollbackLink = (to, only) => href(['time-machine', 'rollback'], { to, only });
+export const restoreLink = (to, only) => href(['transactions', 'restore'], { to, only });
 
 /** A slow preview is an operation. It is cancelled when nobody waits for it any more. */
 async function fetchPreview(request, signal, onProgress) {
@@ -31,7 +31,7 @@ async function fetchPreview(request, signal, onProgress) {
 function ScopeChoice({ only }) {
   const { data } = useApi(endpoints.databases());
   const names = data?.items.flatMap((db) => [db.name, ...db.tables.map(({ name }) => `${db.name}.${name}`)]) ?? [];
-  return html`<select class="restore-scope" aria-label="What to restore" value=${only}
+  return html`<select class="restore-scope" aria-label="Restore scope" value=${only}
       onChange=${(event) => setQuery({ only: event.target.value })}>
     ${[...new Set(['', ...names, only])].map((name) => html`<option key=${name} value=${name}>
       ${name ? `Only ${name}` : 'All databases'}
@@ -41,7 +41,7 @@ function ScopeChoice({ only }) {
 
 function Changes({ tables, definitions, only }) {
   if (tables.length + definitions.length === 0) {
-    return html`<${Empty} title="Nothing would change">The data are in that state already.</${Empty}>`;
+    return html`<${Empty} title="Nothing would change">The data already has this state.</${Empty}>`;
   }
   return html`<${Table} label="Affected tables" columns=${[['Table'], ['Changes'], ['', 'row-actions']]}>
     ${tables.map((table) => html`<tr key=${table.name}>
@@ -61,16 +61,16 @@ function Examples({ tables }) {
   const changes = tables.flatMap(({ name, columns, examples }) =>
     examples.map((row) => ({ ...row, table: name, columns, kind: kindOf(row) })));
   const total = tables.reduce((sum, { inserted, updated, deleted }) => sum + inserted + updated + deleted, 0);
-  return changes.length > 0 && html`<${Panel} title="Rows, now and afterwards">
+  return changes.length > 0 && html`<${Panel} title="Rows before and after the restore">
     <${RowChanges} changes=${changes} total=${total} />
   </${Panel}>`;
 }
 
 function Outcome({ result: { seq, undoSeq }, only }) {
   return html`<div class="panel" role="status">
-    <${Empty} title="The data are restored"
-        action=${html`<a class="button" href=${rollbackLink(undoSeq, only)}>Undo …</a>`}>
-      The last transaction of this step is <${Seq} value=${seq} />. The state before it is still in the history.
+    <${Empty} title="The data was restored"
+        action=${html`<a class="button" href=${restoreLink(undoSeq, only)}>Undo …</a>`}>
+      The restore committed as transaction <${Seq} value=${seq} />. The previous state remains in the transaction history.
     </${Empty}>
   </div>`;
 }
@@ -101,17 +101,17 @@ function Preview({ title, action, request, only }) {
       typeToConfirm: cluster.name,
       request,
       text: `This changes ${only ? visible(only) : 'all databases'} on every node. `
-        + 'It also takes back what was written since the preview.',
+        + 'Writes made after this preview are also undone.',
       onDone: (done) => setState({ result: done }),
     });
   return html`
     <p class="restore-summary" role="status">
       ${toSeq && html`The state at transaction <${Seq} value=${toSeq} />${toAt && html` (<${Time} at=${toAt} />)`}${
         typeof transactions === 'number' && `, ${plural(transactions, 'transaction')} ago`}. `}
-      Applying it takes about ${duration(Math.max(1, seconds) * 1000)}. Nothing has changed yet.
+      The restore takes about ${duration(Math.max(1, seconds) * 1000)}. Nothing has changed yet.
     </p>
     <div class="columns main-side">
-      <${Panel} title="What would change" flush><${Changes} ...${preview} only=${only} /></${Panel}>
+      <${Panel} title="Planned changes" flush><${Changes} ...${preview} only=${only} /></${Panel}>
       <${Panel} title="Checks">
         <ul class="checks">
           ${checks.map(({ level, text }) => html`<li key=${text}><${Status} level=${level}>${text}</${Status}></li>`)}
@@ -135,7 +135,7 @@ export function RestorePreview({ title, action, back, request, only = '' }) {
   </${Page}>`;
 }
 
-export function RollbackPreview({ query: { to = '', only } }) {
-  return html`<${RestorePreview} title=${`Roll back to ${/^\d+$/.test(to) ? 'transaction ' : ''}${to}`} action="Roll back"
-      back=${[href('time-machine'), 'Time machine']} request=${endpoints.rollback(to, only)} only=${only} />`;
+export function PointInTimePreview({ query: { to = '', only } }) {
+  return html`<${RestorePreview} title=${`Restore to ${/^\d+$/.test(to) ? 'transaction ' : ''}${to}`} action="Restore"
+      back=${[href('transactions'), 'Transactions']} request=${endpoints.restoreTo(to, only)} only=${only} />`;
 }

@@ -11,7 +11,7 @@ const differs = (a, b) => JSON.stringify(a) !== JSON.stringify(b);
 export const ALL_TIME = '3650d';
 
 /** The link to all changes of one row. */
-export const rowHistory = (table, key) => href('time-machine', { table, key, range: ALL_TIME });
+export const rowHistory = (table, key) => href('transactions', { table, key, range: ALL_TIME });
 
 /** "+1 ~2 −3". */
 export function RowCounts({ inserted, updated, deleted }) {
@@ -63,10 +63,10 @@ export function RowChanges({ changes, total, untitled }) {
   `;
 }
 
-/** Rows that somebody changed again after the transaction that is to be reverted. */
+/** Lists the rows of an undo that later transactions changed. */
 export function ConflictTable({ conflicts }) {
   return html`
-    <h3><${Status} level="warn">Changed again since</${Status}></h3>
+    <h3><${Status} level="warn">Changed by later transactions</${Status}></h3>
     <${Table} label="Conflicts" columns=${[['Row'], ['Column'], ['Then'], ['Now']]}>
       ${conflicts.map(({ table, key, column, old, current }) => html`<tr key=${`${table} ${key} ${column}`}>
         <td>${table} ${key}</td>

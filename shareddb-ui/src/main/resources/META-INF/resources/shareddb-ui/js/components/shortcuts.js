@@ -7,9 +7,9 @@ const SHORTCUTS = [
   ['?', 'Show this list'],
   ['Ctrl Enter', 'Run the selection, or the statement at the cursor'],
   ['Ctrl Space', 'Complete a name in the query'],
-  ['↑ ↓ ← →', 'Move between cells; with Page, Home and End as well'],
-  ['Enter', 'Edit a cell, or show all of it'],
-  ['Ctrl 0', 'Set the cell to NULL while it is edited'],
+  ['↑ ↓ ← →', 'Move between cells (also Page Up, Page Down, Home and End)'],
+  ['Enter', 'Edit a cell, or show its full value'],
+  ['Ctrl 0', 'Set the edited cell to NULL'],
   ['Ctrl C', 'Copy the cell'],
 ];
 
@@ -21,7 +21,7 @@ addEventListener('keydown', ({ key, target }) => {
 });
 
 export function Shortcuts() {
-  return useStore(isOpen) && html`<${Dialog} title="Keyboard" onClose=${() => isOpen.set(false)}>
+  return useStore(isOpen) && html`<${Dialog} title="Keyboard shortcuts" onClose=${() => isOpen.set(false)}>
     <dl class="shortcuts">
       ${SHORTCUTS.map(([keys, text]) => html`<div key=${keys}><dt><kbd>${keys}</kbd></dt><dd>${text}</dd></div>`)}
     </dl>

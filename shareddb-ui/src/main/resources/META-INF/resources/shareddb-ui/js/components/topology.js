@@ -67,8 +67,8 @@ export function Topology({ cluster, rates }) {
         <${Icon} name="error" />
         <b>No leader</b>
         <span>
-          ${cluster.quorum.alive >= cluster.quorum.needed ? 'Writes wait until one is elected.'
-            : `Writes wait until ${cluster.quorum.needed} of ${cluster.quorum.voters} nodes answer.`}
+          ${cluster.quorum.alive >= cluster.quorum.needed ? 'Writes wait until a leader is elected.'
+            : `Writes wait until ${cluster.quorum.needed} of ${cluster.quorum.voters} voters are reachable.`}
         </span>
       </div>`}
     </div>

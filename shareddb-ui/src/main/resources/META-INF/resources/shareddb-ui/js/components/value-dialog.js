@@ -35,7 +35,7 @@ function WholeValue({ name, value, base64, save, onClose }) {
   const partial = base64 === null ? text.length > SHOWN_CHARACTERS : byteCount(base64) > SHOWN_BYTES;
   const saveFile = () => (base64 === null ? download(`${name}.txt`, text) : download(`${name}.bin`, decode(base64)));
   const footer = (close) => html`
-    <span class="hint">${size}${partial && '; this is the beginning'}</span>
+    <span class="hint">${size}${partial && '; only the beginning is shown'}</span>
     ${value && !editable && html`<${Button} icon="download" onClick=${saveFile}>Download</${Button}>`}
     ${editable && html`<${Button} onClick=${() => finish(close, null)}>Set to NULL</${Button}>`}
     <${Button} onClick=${close}>${editable ? 'Cancel' : 'Close'}</${Button}>

@@ -40,7 +40,7 @@ function Coverage({ coverage, items }) {
   return html`<figure class="coverage">
     <figcaption>
       The database can be restored to <b>any transaction since ${shortTime(coverage.from)}</b>
-      . Each backup makes that faster.
+      . Frequent backups make a restore faster.
     </figcaption>
     <div class="track" aria-hidden="true">
       ${covered.map((item) => html`<i key=${item.id} class=${item.verification.state}
@@ -66,7 +66,7 @@ const editSchedule = ({ at, keep, verify }, onDone) =>
     values: { at, keep, verify },
     request: endpoints.saveSchedule,
     form: ({ values, set }) => html`
-      <${Input} label="Every day at" hint="UTC, such as 03:00 or 03:00,15:00; or off" required value=${values.at}
+      <${Input} label="Every day at" hint="Times in UTC, such as 03:00 or 03:00,15:00, or off" required value=${values.at}
           onInput=${(event) => set({ at: event.target.value })} />
       <${Input} label="Backups to keep" type="number" min="1" required value=${values.keep}
           onInput=${(event) => set({ keep: event.target.value })} />
@@ -86,9 +86,9 @@ function Upload() {
       action: 'Upload',
       values: { database: '' },
       request: ({ database }) => endpoints.uploadBackup(file, database),
-      form: ({ values, set }) => html`<${Input} label="Database" hint="Only for a dump that names none"
+      form: ({ values, set }) => html`<${Input} label="Database" hint="Required only if the dump names no database"
           value=${values.database} onInput=${(event) => set({ database: event.target.value })} />`,
-      text: `${bytes(file.size)}. The file is checked, but nothing is restored until you ask for it.`,
+      text: `${bytes(file.size)}. The file is stored and verified, but not restored.`,
     });
   return html`<div class="dropzone ${dragging ? 'dragging' : ''}"
       onDragOver=${(event) => {
@@ -116,7 +116,7 @@ const verify = ({ id, name }) =>
     title: `Verify ${name}`,
     action: 'Verify',
     request: endpoints.verifyBackup(id),
-    text: 'Loads the file into a temporary engine and compares the checksums of all tables.',
+    text: 'Loads the file into a scratch engine and compares the checksums of all tables.',
   });
 
 const remove = ({ id, name }, onDone) =>
@@ -128,7 +128,7 @@ const remove = ({ id, name }, onDone) =>
     request: endpoints.deleteBackup(id),
     success: `${name} was deleted`,
     onDone,
-    text: 'The file is erased wherever it is kept. This cannot be undone.',
+    text: 'The backup is deleted from all locations. This cannot be undone.',
   });
 
 function BackupRow({ backup, reload }) {
@@ -167,7 +167,7 @@ function BackupList() {
   }, [ended]);
   const shown = operations.filter(({ state }, index) => state === 'running' || (state === 'failed' && index === 0));
   return html`<${Page} title="Backups" request=${endpoints.backups()}
-      lead=${html`To undo one mistake, the <a href=${href('time-machine')}>time machine</a> is usually quicker.`}
+      lead=${html`To undo a single mistake, the <a href=${href('transactions')}>Transactions</a> page is usually faster.`}
       actions=${html`<${Button} kind="primary" icon="plus" onClick=${create}>Create backup</${Button}>`}>
     ${shown.map((operation) => html`<div class="panel" key=${operation.id}>
       <${OperationProgress} operation=${operation}

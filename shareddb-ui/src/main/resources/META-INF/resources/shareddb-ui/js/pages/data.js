@@ -49,7 +49,7 @@ function TableList({ databases, current }) {
           </a>
         </li>`)}
       </ul>
-      ${db.tables.filter(matches).length > MOST_LISTED_TABLES && html`<p class="hint">More tables: find them by name.</p>`}
+      ${db.tables.filter(matches).length > MOST_LISTED_TABLES && html`<p class="hint">Search by name to see more tables.</p>`}
     </details>`)}
   </nav>`;
 }
@@ -87,7 +87,7 @@ function Filter({ columns, value = '' }) {
 
 /** What an insert puts into a column that it does not name. */
 function whenOmitted({ extra, default: value, nullable }) {
-  if (extra) return extra.replace('auto_increment', 'next number');
+  if (extra) return extra.replace('auto_increment', 'auto-increment');
   if (value !== null && value !== undefined) return value === '' ? 'empty' : value;
   return nullable ? 'NULL' : 'required';
 }
@@ -127,7 +127,7 @@ function Rows({ db, name, structure, query, onRequest }) {
   const load = (row, index) =>
     send(endpoints.wholeValue(db, name, keyOf(row), columns[index].name)).then(({ rows: [found] }) => {
       if (found) row[index] = found[0];
-      else notify('The row was deleted meanwhile', 'warn');
+      else notify('Another client has deleted the row', 'warn');
       return Boolean(found);
     }, notifyFailure);
 
@@ -160,7 +160,7 @@ function Rows({ db, name, structure, query, onRequest }) {
       const { seq } = await send(request);
       await api.reload(); // or the old values would show for a moment
       discard();
-      notify(html`Saved as of transaction <${Seq} value=${seq} />`);
+      notify(html`Saved (transaction <${Seq} value=${seq} />)`);
     } catch (problem) {
       setError(problem);
     }
@@ -234,7 +234,7 @@ function Rows({ db, name, structure, query, onRequest }) {
           <${Button} kind="primary" disabled=${saving} onClick=${save}>Save</${Button}>
           ${error && html`<${ErrorMessage}
             error=${error.current ? { ...error, remedy: 'Nothing was saved.' } : error} />`}
-          ${error?.current && html`<${Button} onClick=${useCurrent}>Compare with the present values</${Button}>`}
+          ${error?.current && html`<${Button} onClick=${useCurrent}>Compare with the current values</${Button}>`}
           <${ShellCommand} request=${request} />
         </section>`}
         <footer class="pager">
@@ -246,7 +246,7 @@ function Rows({ db, name, structure, query, onRequest }) {
             ${rows.length > 0 && `${number(offset + 1)}–${number(offset + rows.length)}`}
             ${rows.length > 0 && total !== null && ` of ${estimated ? 'about ' : ''}${number(Math.max(total, offset + rows.length))}`}
           </span>
-          <span class="hint">As of transaction <${Seq} value=${seq} />. ${readOnly ?? 'Enter or double click edits a cell'}.</span>
+          <span class="hint">As of transaction <${Seq} value=${seq} />. ${readOnly ?? 'Press Enter or double-click to edit a cell'}.</span>
         </footer>
       `}
     </${Loaded}>

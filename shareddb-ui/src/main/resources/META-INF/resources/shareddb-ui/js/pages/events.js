@@ -19,7 +19,7 @@ export function EventList({ events, details }) {
           ${event.text}
         </${Status}>
         ${details && event.votes && html`<details>
-          <summary>What each node knew</summary>
+          <summary>State of each node</summary>
           <table>
             ${event.votes.map(({ node, seq, note }) => html`<tr key=${node}>
               <th scope="row">${node}</th>
@@ -49,7 +49,7 @@ function Events({ kind = '' }) {
       ${({ items }) => {
         const shown = mergeEvents(events, items).filter((event) => !kind || event.kind === kind);
         return shown.length ? html`<${EventList} events=${shown} details />` : html`<${Empty} title="No events">
-          New ones appear here as they happen.
+          New events appear here as they happen.
         </${Empty}>`;
       }}
     </${Loaded}>

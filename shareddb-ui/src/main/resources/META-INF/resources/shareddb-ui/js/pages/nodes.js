@@ -18,7 +18,7 @@ function DiskUsage({ disk }) {
   if (!disk) return '–';
   const share = (size) => ({ width: `${((size ?? 0) / disk.totalBytes) * 100}%` });
   return html`<span class="disk-usage"
-      title=${`Data ${bytes(disk.dataBytes)}, log ${bytes(disk.logBytes)}, ${bytes(disk.freeBytes)} of ${bytes(disk.totalBytes)} free`}>
+      title=${`Data ${bytes(disk.dataBytes)}, Raft log ${bytes(disk.logBytes)}, ${bytes(disk.freeBytes)} of ${bytes(disk.totalBytes)} free`}>
     <span class="bar" aria-hidden="true">
       <i class="data" style=${share(disk.dataBytes)} />
       <i class="log" style=${share(disk.logBytes)} />
@@ -36,7 +36,7 @@ const drainButton = (node, { any }) => (node.state === 'DRAINING' ? html`<${Butt
 function NodeList({ cluster }) {
   const { quorum } = cluster;
   return html`<${Page} title="Nodes"
-      lead=${`${quorum.alive} of ${quorum.voters} nodes are up. A write is committed once ${quorum.needed} have it.`}
+      lead=${`${quorum.alive} of ${quorum.voters} nodes are up. A write commits when ${quorum.needed} of them have stored it.`}
       request=${endpoints.cluster()}>
     <div class="panel flush">
       <${Table} label="Nodes"
@@ -107,7 +107,7 @@ function NodeDetail({ id, cluster }) {
           ['Received transaction', html`<${Seq} value=${node.receivedSeq} />`],
           ['Clients', html`<a href=${href('sessions', { node: id })}>${number(node.clients)}</a>`],
           ['Reads', `${number(node.readsPerSecond)} per second`],
-          ['Votes in elections', node.votes ? 'yes' : 'not yet'],
+          ['Voter', node.votes ? 'yes' : 'not yet'],
           ['Round trip', duration(node.roundTripMillis)],
         ]} />
       </${Panel}>
@@ -117,7 +117,7 @@ function NodeDetail({ id, cluster }) {
           ['MySQL address', html`<span class="mono">${node.mysql}</span>`],
           ['Started', html`<${TimeAgo} at=${node.startedAt} />`],
           node.disk && ['Data', bytes(node.disk.dataBytes)],
-          node.disk && ['Transaction log', bytes(node.disk.logBytes)],
+          node.disk && ['Raft log', bytes(node.disk.logBytes)],
           ['Disk', html`<${DiskUsage} disk=${node.disk} />`],
         ]} />
       </${Panel}>

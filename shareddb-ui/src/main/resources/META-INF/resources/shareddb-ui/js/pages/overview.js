@@ -84,7 +84,7 @@ function RecentEvents() {
       ${({ items }) => {
         const recent = mergeEvents(events, items).slice(0, 6);
         return recent.length ? html`<${EventList} events=${recent} />` : html`<${Empty} title="No events yet">
-          Leader changes and anything unusual appear here.
+          Leader changes and warnings appear here.
         </${Empty}>`;
       }}
     </${Loaded}>
@@ -95,10 +95,10 @@ function Protection({ cluster }) {
   const { quorum } = cluster;
   const used = ({ disk }) => 1 - disk.freeBytes / disk.totalBytes;
   const fullest = cluster.nodes.filter(({ disk }) => disk).sort((a, b) => used(b) - used(a))[0];
-  return html`<${Panel} title="Protection">
+  return html`<${Panel} title="Fault tolerance">
     <${Facts} items=${[
       [
-        'Nodes that may fail',
+        'Voters that can fail',
         quorum.canLose ? `${quorum.canLose} of ${quorum.voters}` : html`<${Status} level="warn">None</${Status}>`,
       ],
       cluster.leader && ['Leader elected', html`<${TimeAgo} at=${cluster.leaderSince} />`],
@@ -118,12 +118,12 @@ function GettingStarted({ cluster }) {
     <ol class="steps">
       <li>
         <h3>Connect</h3>
-        <p>With any MySQL client, to any node:</p>
+        <p>Connect any MySQL client to any node:</p>
         <pre class="code-block">mysql -h ${host} -P ${port} -u root -p</pre>
       </li>
       <li>
         <h3>Import</h3>
-        <p>A dump of any MySQL or MariaDB server:</p>
+        <p>Load a dump from any MySQL or MariaDB server:</p>
         <pre class="code-block">mysql -h ${host} -P ${port} -u root -p ${'<'} dump.sql</pre>
       </li>
       <li>

@@ -82,7 +82,7 @@ function Suggestions({ databases, onChoose }) {
           ${shortened(table, 32)}
         </${Button}>`)}
       </div>`}>
-    Press <kbd>Ctrl Enter</kbd> to run the query.${tables.length > 0 && ' Or look into a table:'}
+    Press <kbd>Ctrl Enter</kbd> to run the query.${tables.length > 0 && ' Or open a table:'}
   </${Empty}>`;
 }
 
@@ -93,11 +93,11 @@ const linkTo = ({ sql, database, parameters, at }) =>
 
 function tabOf({ sql = '', database, at, ...rest }) {
   const parameters = Object.fromEntries(parametersOf(sql).map((name) => [name, rest[`:${name}`]]));
-  return { id: Date.now(), name: sql ? 'From link' : 'Past', sql, database, at, parameters };
+  return { id: Date.now(), name: sql ? 'From link' : 'Point in time', sql, database, at, parameters };
 }
 
-const READ_ONLY = { title: 'This statement may change something',
-  detail: 'It was not run: writes are not allowed here.' };
+const READ_ONLY = { title: 'This statement may modify data',
+  detail: 'The statement was not run because writes are not allowed in this tab.' };
 
 export default function Query({ query }) {
   const [tabs, setTabs] = useState(loadTabs);
@@ -200,17 +200,17 @@ export default function Query({ query }) {
             <option value="">No database</option>
             ${items.map(({ name }) => html`<option key=${name} value=${name}>${name}</option>`)}
           </select>
-          <select aria-label="Rows at most" value=${tab.limit ?? LIMITS[0]}
+          <select aria-label="Row limit" value=${tab.limit ?? LIMITS[0]}
               onChange=${(event) => update({ limit: Number(event.target.value) })}>
             ${LIMITS.map((limit) => html`<option key=${limit} value=${limit}>${number(limit)} rows</option>`)}
           </select>
-          <${Segmented} label="Consistency of reads" value=${tab.consistency ?? 'node'}
+          <${Segmented} label="Read consistency" value=${tab.consistency ?? 'node'}
               options=${[
                 ['eventual', 'Eventual'],
                 ['node', 'Node'], // not "session": each query has a new one
                 ['strong', 'Strong'],
               ]} onChange=${(consistency) => update({ consistency })} />
-          ${(may('admin') || tab.at) && html`<label class="parameter as-of" title="The number of a transaction">
+          ${(may('admin') || tab.at) && html`<label class="parameter as-of" title="A transaction's sequence number">
             As of
             <input aria-label="As of transaction" inputmode="numeric" placeholder="now" value=${tab.at ?? ''}
                 onInput=${(event) => update({ at: event.target.value.trim() })} />
@@ -225,7 +225,7 @@ export default function Query({ query }) {
     </div>
     ${tab.at && html`<div class="message warn" role="status">
       <${Icon} name="history" />
-      <p>This tab reads the past, as of transaction <${Seq} value=${tab.at} />. The first query may take a while.</p>
+      <p>This tab reads the data as of transaction <${Seq} value=${tab.at} />. The first query may take a while.</p>
       <${Button} onClick=${() => update({ at: '', write: false })}>Back to now</${Button}>
     </div>`}
     ${!result && html`<${Suggestions} databases=${tab.sql.trim() ? [] : items} onChoose=${lookInto} />`}

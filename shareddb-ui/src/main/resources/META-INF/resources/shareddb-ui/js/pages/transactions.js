@@ -1,4 +1,4 @@
-// Every transaction in order: find it on the timeline, see its rows before and after, and revert it.
+// Every transaction in order: find it on the timeline, see its rows before and after, and undo it.
 import { html, useState } from '../preact.js';
 import { may, send, useApi, useReload } from '../api.js';
 import {
@@ -8,7 +8,7 @@ import { confirmAction, notify } from '../components/dialog.js';
 import { Icon } from '../components/icons.js';
 import { ALL_TIME, ConflictTable, RowChanges, RowCounts } from '../components/row-changes.js';
 import { Timeline } from '../components/timeline.js';
-import { rollbackLink, RollbackPreview } from '../components/restore-preview.js';
+import { restoreLink, PointInTimePreview } from '../components/restore-preview.js';
 import * as endpoints from '../endpoints.js';
 import { bytes, clock, dateTime, plural, shortened, visible } from '../format.js';
 import { href, setQuery } from '../router.js';
@@ -31,17 +31,17 @@ const KINDS = [
 
 const madeBy = ({ account, address }) => `${account}@${address}`;
 
-async function revert(seq, reload) {
-  const preview = await send(endpoints.dryRun(endpoints.revertTransaction(seq, 'keep')));
+async function undo(seq, reload) {
+  const preview = await send(endpoints.dryRun(endpoints.undoTransaction(seq, 'keep')));
   confirmAction({
-    title: 'Revert this transaction',
-    action: `Revert ${plural(preview.rows, 'row')}`,
+    title: 'Undo this transaction',
+    action: `Undo ${plural(preview.rows, 'row')}`,
     kind: 'danger',
     typeToConfirm: seq,
     wide: true,
     values: { onConflict: 'keep' },
-    text: html`A new transaction restores the previous values. Everything since <${Seq} value=${seq} /> stays.`,
-    request: ({ onConflict }) => endpoints.revertTransaction(seq, onConflict),
+    text: html`A new transaction restores the previous values. Transactions after <${Seq} value=${seq} /> are kept.`,
+    request: ({ onConflict }) => endpoints.undoTransaction(seq, onConflict),
     form: ({ values, set }) => html`
       <${Table} label="Affected tables" columns=${[['Table'], ['Changes']]}>
         ${preview.tables.map((table) => html`<tr key=${table.name}>
@@ -51,7 +51,7 @@ async function revert(seq, reload) {
       ${preview.notes.map((note) => html`<p key=${note}><${Status} level="warn">${note}</${Status}></p>`)}
       ${preview.conflicts.length > 0 && html`
         <${ConflictTable} conflicts=${preview.conflicts} />
-        <${Segmented} label="Rows changed since" value=${values.onConflict}
+        <${Segmented} label="Rows changed by later transactions" value=${values.onConflict}
             options=${[
               ['keep', 'Keep them as they are'],
               ['overwrite', 'Restore the old values'],
@@ -60,7 +60,7 @@ async function revert(seq, reload) {
     `,
     onDone: ({ rows }) => {
       reload();
-      notify(`${plural(rows, 'row was', 'rows were')} reverted`);
+      notify(`${plural(rows, 'row was', 'rows were')} undone`);
     },
   });
 }
@@ -97,7 +97,7 @@ function TransactionList({ page: { items, before, complete, missing }, current, 
   return html`
     ${items.length > 0 ? html`<ol class="transaction-list">
       ${items.map((item) => html`<li key=${item.seq}>
-        <a href=${href(['time-machine', item.seq], query)} aria-current=${item.seq === current ? 'true' : undefined}>
+        <a href=${href(['transactions', item.seq], query)} aria-current=${item.seq === current ? 'true' : undefined}>
           <time datetime=${item.at} title=${dateTime(item.at)}>${clock(item.at)}</time>
           <${Seq} value=${item.seq} />
           <span class="tables">
@@ -111,10 +111,10 @@ function TransactionList({ page: { items, before, complete, missing }, current, 
       </li>`)}
     </ol>` : html`<${Empty} title="No transactions">Choose a longer range or fewer filters.</${Empty}>`}
     ${missing.length > 0 && html`<p class="pager">
-      <${Status} level="warn">No answer from ${missing.join(', ')}: some accounts may be missing</${Status}>
+      <${Status} level="warn">No response from ${missing.join(', ')}, so some accounts may be missing</${Status}>
     </p>`}
     ${before && html`<footer class="pager">
-      ${!complete && html`<span class="hint">Not all of the period was searched yet.</span>`}
+      ${!complete && html`<span class="hint">Part of the period has not been searched yet.</span>`}
       <${Button} onClick=${() => setQuery({ before })}>Older transactions</${Button}>
     </footer>`}
   `;
@@ -127,24 +127,24 @@ function TransactionDetail({ seq, query, reload }) {
   const [state, setState] = useState({}); // { busy } | { error }
   const ask = async () => {
     setState({ busy: true });
-    setState(await revert(seq, reload).then(() => ({}), (error) => ({ error })));
+    setState(await undo(seq, reload).then(() => ({}), (error) => ({ error })));
   };
   return html`<${Panel} title=${html`Transaction <${Seq} value=${seq} />`}
-      tools=${html`<a class="button plain icon-only" aria-label="Close" href=${href('time-machine', query)}>
+      tools=${html`<a class="button plain icon-only" aria-label="Close" href=${href('transactions', query)}>
         <${Icon} name="close" />
       </a>`}>
     <${Loaded} api=${api} rows=${8}>
       ${(data) => html`
-        ${!data.complete && html`<p><${Status} level="warn">Large: the counts are of its beginning</${Status}></p>`}
+        ${!data.complete && html`<p><${Status} level="warn">This transaction is large, so the counts cover only its beginning</${Status}></p>`}
         ${data.statement && html`<pre class="code-block">${visible(data.statement)}</pre>`}
         ${data.origin?.statements.length > 0 && html`<pre class="code-block">${
           data.origin.statements.map((text) => visible(text)).join(';\n')}</pre>`}
         <div class="actions">
-          ${data.changes.length > 0 && html`<${Button} icon="revert" disabled=${state.busy} onClick=${ask}>
-            Revert …
+          ${data.changes.length > 0 && html`<${Button} icon="undo" disabled=${state.busy} onClick=${ask}>
+            Undo …
           </${Button}>`}
           ${may('admin') && html`
-            <a class="button" href=${rollbackLink(previous(data.seq))}>Roll back to before it</a>
+            <a class="button" href=${restoreLink(previous(data.seq))}>Restore to before it</a>
             <a class="button" href=${href('query', { at: previous(data.seq) })}>Query before it</a>
           `}
         </div>
@@ -169,9 +169,9 @@ function History({ path: [current], query }) {
   const histogram = useApi(endpoints.transactionHistogram({ range: range === ALL_TIME ? '7d' : range, table }));
   const list = useApi(endpoints.transactions(filter));
   useReload(histogram, 15000);
-  return html`<${Page} title="Time machine" request=${endpoints.transactions(filter)}
+  return html`<${Page} title="Transactions" request=${endpoints.transactions(filter)}
       actions=${html`<${Button} kind="plain" icon="reload" label="Reload transactions" onClick=${list.reload} />`}
-      lead="Every change that the log still holds. Look at its rows before and after, and take it back.">
+      lead="Browse the transaction history, compare rows before and after a change, and undo mistakes.">
     <${Filters} query=${query} />
     <div class="panel">
       <${Loaded} api=${histogram} rows=${4}>
@@ -192,8 +192,8 @@ function History({ path: [current], query }) {
   </${Page}>`;
 }
 
-export default function TimeMachine(view) {
-  if (view.path[0] === 'rollback') return html`<${RollbackPreview} ...${view} />`;
+export default function TransactionsPage(view) {
+  if (view.path[0] === 'restore') return html`<${PointInTimePreview} ...${view} />`;
   if (may('operate')) return html`<${History} ...${view} />`;
-  return html`<${Page} title="Time machine"><${NotAllowed} what="see the history of all tables" /></${Page}>`;
+  return html`<${Page} title="Transactions"><${NotAllowed} what="see the transaction history" /></${Page}>`;
 }
