@@ -149,7 +149,10 @@ public final class AccessControl implements Authenticator {
                     known.get().name(), known.get().granted(), client(exchange).getHostAddress(), null);
         }
         throw new ProblemException(new Problem(
-                401, "wrong-token", "Unknown API token", "the API token was revoked, has expired, or belongs to another cluster"));
+                401,
+                "wrong-token",
+                "Unknown API token",
+                "the API token was revoked, has expired, or belongs to another cluster"));
     }
 
     private static Caller.Login basic(String encoded) {

@@ -175,8 +175,11 @@ public final class ApiTokens {
     }
 
     private static ProblemException missing(String id) {
-        return new ProblemException(
-                new Problem(404, "no-such-token", "API token " + id + " does not exist", "the API token may already have been revoked"));
+        return new ProblemException(new Problem(
+                404,
+                "no-such-token",
+                "API token " + id + " does not exist",
+                "the API token may already have been revoked"));
     }
 
     private static List<Row> rows(Connection connection, String condition, String parameter) throws SQLException {

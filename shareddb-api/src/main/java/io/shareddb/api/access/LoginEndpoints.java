@@ -8,6 +8,7 @@ import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
@@ -88,9 +89,15 @@ public final class LoginEndpoints implements EndpointGroup {
         exchange.setResponseCookie(new CookieImpl(name, value)
                 .setPath("/")
                 .setHttpOnly(forServer)
-                .setSecure(exchange.isSecure())
+                .setSecure(overHttps(exchange))
                 .setSameSiteMode("Strict")
                 .setMaxAge(seconds));
+    }
+
+    /** Also true behind a proxy that terminates TLS. A forged header only restricts the sender's own cookie. */
+    private static boolean overHttps(HttpServerExchange exchange) {
+        return exchange.isSecure()
+                || "https".equalsIgnoreCase(exchange.getRequestHeaders().getFirst(Headers.X_FORWARDED_PROTO));
     }
 
     /** Here and on the other nodes that answer. */
@@ -117,7 +124,7 @@ public final class LoginEndpoints implements EndpointGroup {
         nodes.send(node, new ForwardedRequest("DELETE", PATH, which, caller, new byte[0]))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
-                        log.info("cannot notify {} of the logout of {}: {}", node, session, failure.toString());
+                        log.info("cannot notify {} of the logout of {}: {}", node, session, FailureText.of(failure));
                     }
                 });
     }

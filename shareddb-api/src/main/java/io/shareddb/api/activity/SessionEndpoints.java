@@ -48,13 +48,16 @@ public final class SessionEndpoints implements EndpointGroup {
                                 "GET",
                                 "/v1/nodes/{node}/sessions",
                                 Scope.READ,
-                                request -> Response.json(new SessionList.Part(source.sessions(request.caller())))).at(Place.INTERNAL),
-                Endpoint.of("DELETE", "/v1/nodes/{node}/sessions/{id}", Scope.READ, request -> endHere(request, false)).at(Place.INTERNAL),
+                                request -> Response.json(new SessionList.Part(source.sessions(request.caller()))))
+                        .at(Place.INTERNAL),
+                Endpoint.of("DELETE", "/v1/nodes/{node}/sessions/{id}", Scope.READ, request -> endHere(request, false))
+                        .at(Place.INTERNAL),
                 Endpoint.of(
                                 "DELETE",
                                 "/v1/nodes/{node}/sessions/{id}/query",
                                 Scope.READ,
-                                request -> endHere(request, true)).at(Place.INTERNAL));
+                                request -> endHere(request, true))
+                        .at(Place.INTERNAL));
     }
 
     @Override
@@ -81,7 +84,8 @@ public final class SessionEndpoints implements EndpointGroup {
                 .findFirst()
                 .orElseThrow(() -> new ProblemException(noSuchSession(id)));
         Preview.Builder checks = new Preview.Builder()
-                .ok((queryOnly ? "The statement of session " : "Session ") + id + " of " + session.user() + " will be killed.");
+                .ok((queryOnly ? "The statement of session " : "Session ") + id + " of " + session.user()
+                        + " will be killed.");
         if (!queryOnly && session.transaction() != null) {
             checks.warn("The session's open transaction will be rolled back.");
         }
@@ -126,7 +130,8 @@ public final class SessionEndpoints implements EndpointGroup {
                 .toList();
         return missing.isEmpty()
                 ? noSuchSession(id)
-                : Problem.unavailable("session " + id + " was not found, but it may be on an unreachable node: " + String.join(", ", missing));
+                : Problem.unavailable("session " + id + " was not found, but it may be on an unreachable node: "
+                        + String.join(", ", missing));
     }
 
     private Response endHere(Request request, boolean queryOnly) {
@@ -138,7 +143,8 @@ public final class SessionEndpoints implements EndpointGroup {
     }
 
     private static Problem noSuchSession(long id) {
-        return new Problem(404, "no-such-session", "Session " + id + " does not exist", "the client may have disconnected");
+        return new Problem(
+                404, "no-such-session", "Session " + id + " does not exist", "the client may have disconnected");
     }
 
     private static long id(Request request) {

@@ -45,13 +45,15 @@ public final class StatementEndpoints implements EndpointGroup {
                                 "/v1/nodes/{node}/statements",
                                 Scope.READ,
                                 request -> Response.json(
-                                        new StatementList.Part(source.statements(request.caller(), range(request))))).at(Place.INTERNAL),
+                                        new StatementList.Part(source.statements(request.caller(), range(request)))))
+                        .at(Place.INTERNAL),
                 Endpoint.of(
                                 "GET",
                                 "/v1/nodes/{node}/statements/slow",
                                 Scope.READ,
                                 request -> Response.json(
-                                        new SlowStatementList.Part(source.slow(request.caller(), range(request))))).at(Place.INTERNAL));
+                                        new SlowStatementList.Part(source.slow(request.caller(), range(request)))))
+                        .at(Place.INTERNAL));
     }
 
     @Override

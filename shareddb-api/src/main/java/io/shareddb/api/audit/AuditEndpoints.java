@@ -87,7 +87,8 @@ public final class AuditEndpoints implements EndpointGroup {
                     "audit-altered",
                     "The audit log was tampered with",
                     problem + "; the " + now.result().entries() + " preceding entries are intact",
-                    "compare the audit log with an export and with the nodes' log files, which also" + " contain every entry"));
+                    "compare the audit log with an export and with the nodes' log files, which also"
+                            + " contain every entry"));
         }
         return Response.json(Map.of(
                 "entries", now.result().entries(),

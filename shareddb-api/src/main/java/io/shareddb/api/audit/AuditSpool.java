@@ -1,6 +1,7 @@
 package io.shareddb.api.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.replication.folder.DurableFiles;
 import java.io.BufferedOutputStream;
@@ -58,7 +59,7 @@ final class AuditSpool {
         try {
             write(file, List.of(entry), StandardOpenOption.APPEND);
         } catch (IOException e) {
-            log.warn("cannot save a pending audit entry to disk, keeping it in memory: {}", e.toString());
+            log.warn("cannot save a pending audit entry to disk, keeping it in memory: {}", FailureText.of(e));
         }
         notifyAll();
         return true;
@@ -80,7 +81,7 @@ final class AuditSpool {
             write(next, entries, StandardOpenOption.TRUNCATE_EXISTING);
             DurableFiles.move(next, file);
         } catch (IOException e) {
-            log.warn("audit entries may be recorded twice after a restart: {}", e.toString());
+            log.warn("audit entries may be recorded twice after a restart: {}", FailureText.of(e));
         }
     }
 

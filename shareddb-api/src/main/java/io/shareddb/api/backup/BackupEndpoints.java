@@ -129,7 +129,8 @@ final class BackupEndpoints implements EndpointGroup {
         ObjectNode body = (ObjectNode) request.json();
         Backup.Kind kind = body.path("scheduled").asBoolean() ? Backup.Kind.scheduled : Backup.Kind.manual;
         if (kind == Backup.Kind.scheduled && !request.caller().scope().includes(Scope.ADMIN)) {
-            throw new ProblemException(Problem.forbidden("a scheduled backup deletes older backups, so it requires the scope admin"));
+            throw new ProblemException(
+                    Problem.forbidden("a scheduled backup deletes older backups, so it requires the scope admin"));
         }
         Backups.Order order = new Backups.Order(
                 name(body.path("name").asText(""), kind.name()),
@@ -274,7 +275,8 @@ final class BackupEndpoints implements EndpointGroup {
         }
         var unused = host.scratchProgram();
         if (request.dryRun()) {
-            return Preview.allowing("The backup will be loaded into a scratch engine. The cluster's data does not change.");
+            return Preview.allowing(
+                    "The backup will be loaded into a scratch engine. The cluster's data does not change.");
         }
         return operations.start(
                 request, "verify", "Verify " + stored.backup().name(), null, Job.task(host, job -> backups.verify(

@@ -11,6 +11,7 @@ import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
 import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.Scope;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.management.OperationEndpoints;
@@ -86,7 +87,7 @@ public final class BackupFeature implements AutoCloseable {
             ScratchEngine.deleteLeftovers(scratch);
             directory.deleteUnfinished();
         } catch (IOException | EngineException e) {
-            log.warn("cannot delete the files of unfinished backups and restores: {}", e.toString());
+            log.warn("cannot delete the files of unfinished backups and restores: {}", FailureText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

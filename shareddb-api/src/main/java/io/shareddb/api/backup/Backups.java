@@ -67,7 +67,8 @@ final class Backups {
                     "info",
                     null,
                     "Backup " + order.name() + " was created",
-                    stored.backup().id() + " contains the data as of transaction " + stored.backup().seq() + ".");
+                    stored.backup().id() + " contains the data as of transaction "
+                            + stored.backup().seq() + ".");
             return stored;
         } catch (IOException | EngineException | ProblemException e) {
             monitor.happened(
@@ -164,7 +165,9 @@ final class Backups {
             bucket.add(stored.manifest(), catalog.directory().file(stored.backup()), job.workspace());
         } catch (IOException e) {
             throw new IOException(
-                    stored.backup().id() + " is stored only on " + stored.backup().node() + ": " + e.getMessage(), e);
+                    stored.backup().id() + " is stored only on "
+                            + stored.backup().node() + ": " + e.getMessage(),
+                    e);
         }
         return new StoredBackup(stored.backup(), List.of(catalog.directory(), bucket));
     }

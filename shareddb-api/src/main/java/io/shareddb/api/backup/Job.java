@@ -1,5 +1,6 @@
 package io.shareddb.api.backup;
 
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.operation.Progress;
@@ -10,7 +11,6 @@ import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.restore.RestoreException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -57,8 +57,7 @@ final class Job {
     }
 
     private static Problem problem(Exception failure) {
-        String detail =
-                failure instanceof FileSystemException ? failure.toString() : String.valueOf(failure.getMessage());
+        String detail = FailureText.of(failure);
         if (failure instanceof RestoreException restore && restore.outcome() != RestoreException.Outcome.NOT_APPLIED) {
             return new Problem(
                     500,
@@ -81,7 +80,8 @@ final class Job {
         checkCancelled();
         long free = directory.toFile().getUsableSpace();
         if (free < host.reserveBytes()) {
-            throw new IOException("the disk of " + directory + " has " + free / 1_000_000 + " MB free (expected: at least " + host.reserveBytes() / 1_000_000 + " MB, twice DISK_REFUSE)");
+            throw new IOException("the disk of " + directory + " has " + free / 1_000_000
+                    + " MB free (expected: at least " + host.reserveBytes() / 1_000_000 + " MB, twice DISK_REFUSE)");
         }
         if (progress.isPresent() && System.nanoTime() - nextNanos >= 0) {
             nextNanos = System.nanoTime() + TELL_NANOS;

@@ -120,7 +120,8 @@ final class PastStates implements AutoCloseable {
     private ScratchEngine start() throws IOException, InterruptedException {
         ScratchEngine.Program program = host.scratchProgram();
         if (!free.tryAcquire()) {
-            throw new IOException("this node already runs " + MAX_ENGINES + " scratch engines; delete a branch or retry later");
+            throw new IOException(
+                    "this node already runs " + MAX_ENGINES + " scratch engines; delete a branch or retry later");
         }
         try {
             ScratchEngine engine = ScratchEngine.start(program, host.scratchDirectory());

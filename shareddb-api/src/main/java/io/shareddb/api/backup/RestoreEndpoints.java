@@ -39,7 +39,8 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("POST", "/v1/restore", Scope.ADMIN, this::rollBack).at(Place.LEADER),
+                Endpoint.of("POST", "/v1/restore", Scope.ADMIN, this::restoreToPoint)
+                        .at(Place.LEADER),
                 Endpoint.of("POST", "/v1/backups/{id}/restore", Scope.ADMIN, this::restoreBackup)
                         .at(Place.LEADER),
                 Endpoint.of("GET", "/v1/previews/{id}", Scope.ADMIN, this::findPreview)
@@ -50,7 +51,7 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
                 Endpoint.of("DELETE", "/v1/branches/{id}", Scope.ADMIN, this::deleteBranch));
     }
 
-    private Response rollBack(Request request) throws InterruptedException {
+    private Response restoreToPoint(Request request) throws InterruptedException {
         JsonNode body = request.json();
         if (body.hasNonNull("toSeq") == body.hasNonNull("toTime")) {
             throw new ProblemException(Problem.badRequest("the request body must contain either toSeq or toTime"));
@@ -58,29 +59,27 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
         RestorePoint point = body.hasNonNull("toSeq")
                 ? timeline.atSeq(body.path("toSeq").asText())
                 : timeline.atTime(body.path("toTime").asText());
-        return restore(request, "rollback", point, body.path("only"));
+        return restore(request, point, body.path("only"));
     }
 
     private Response restoreBackup(Request request) throws InterruptedException {
         return restore(
                 request,
-                "restore",
                 timeline.of(timeline.catalog().find(request.path("id"))),
                 request.json().path("only"));
     }
 
-    private Response restore(Request request, String kind, RestorePoint point, JsonNode names)
-            throws InterruptedException {
+    private Response restore(Request request, RestorePoint point, JsonNode names) throws InterruptedException {
         List<String> only = names.valueStream().map(JsonNode::asText).toList();
 
         if (request.dryRun()) {
             return preview(request, point, only);
         }
         return operations
-                .repeated(request, kind, null)
+                .repeated(request, "restore", null)
                 .orElseGet(() -> operations.start(
                         request,
-                        kind,
+                        "restore",
                         "Restore " + point.label(),
                         null,
                         Job.task(
@@ -147,7 +146,10 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
         String id = request.path("id");
         if (branches.list().stream().noneMatch(branch -> branch.id().equals(id))) {
             throw new ProblemException(new Problem(
-                    404, "no-such-branch", "Branch " + id + " does not exist", "the branch has expired or is on another node"));
+                    404,
+                    "no-such-branch",
+                    "Branch " + id + " does not exist",
+                    "the branch has expired or is on another node"));
         }
         if (request.dryRun()) {
             return Preview.allowing("The branch and its data will be deleted.");

@@ -113,8 +113,8 @@ final class Restores {
                     job.workspace())));
         } catch (NotInvertibleException e) {
             if (!point.canBeBuilt()) {
-                throw Timeline.notCovered(
-                        "no backup covers " + point.label() + ", and the transaction history alone is not sufficient: " + e.getMessage());
+                throw Timeline.notCovered("no backup covers " + point.label()
+                        + ", and the transaction history alone is not sufficient: " + e.getMessage());
             }
             log.info("{} needs a scratch engine: {}", point.label(), e.getMessage());
             return Optional.empty();
@@ -155,14 +155,17 @@ final class Restores {
     private Preview checks(RestorePreview changes, Preview.Builder checks) throws InterruptedException {
         changes.checks().obstacles().forEach(checks::error);
         if (Math.max(changes.tables().size(), changes.definitions().size()) > MAX_LISTED) {
-            checks.warn(changes.tables().size() + " tables and " + changes.definitions().size() + " definitions will change. The first " + MAX_LISTED + " are listed.");
+            checks.warn(changes.tables().size() + " tables and "
+                    + changes.definitions().size() + " definitions will change. The first " + MAX_LISTED
+                    + " are listed.");
         }
         changes.checks().warnings().forEach(checks::warn);
 
         if (changes.tables().isEmpty() && changes.definitions().isEmpty()) {
             checks.ok("The data already has this state.");
         } else if (changes.onlyRows()) {
-            checks.ok("The restore runs as one transaction. Clients that use the affected tables wait until" + " it commits.");
+            checks.ok("The restore runs as one transaction. Clients that use the affected tables wait until"
+                    + " it commits.");
         } else {
             checks.warn("Client writes fail with error 1290 while the restore is applied.");
         }
@@ -223,7 +226,9 @@ final class Restores {
                                 failures.isEmpty() ? "warn" : "error",
                                 null,
                                 "An interrupted restore was completed or undone",
-                                failures.isEmpty() ? "Run the restore as a dry run to see the current state." : String.join("; ", failures));
+                                failures.isEmpty()
+                                        ? "Run the restore as a dry run to see the current state."
+                                        : String.join("; ", failures));
             } finally {
                 restoring.unlock();
             }

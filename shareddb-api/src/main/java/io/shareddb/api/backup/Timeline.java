@@ -60,7 +60,8 @@ record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) 
         try {
             time = OffsetDateTime.parse(text).toInstant();
         } catch (DateTimeParseException e) {
-            throw new ProblemException(Problem.badRequest("time: " + text + " (expected: a time such as 2026-12-01T10:00Z)"));
+            throw new ProblemException(
+                    Problem.badRequest("time: " + text + " (expected: a time such as 2026-12-01T10:00Z)"));
         }
         if (time.isAfter(Instant.now()) || time.isBefore(Instant.EPOCH)) {
             throw new ProblemException(Problem.badRequest("time: " + text + " (expected: a time in the past)"));
@@ -115,9 +116,10 @@ record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) 
         if (seq + 1 >= host.archive().firstSeq()) {
             return new RestorePoint(Optional.empty(), Optional.empty(), OptionalLong.of(seq), timeOf(seq));
         }
-        throw notCovered(
-                ("the transaction history starts at transaction " + host.archive().firstSeq() + ", and no backup exists between that transaction and " + seq + ". " + String.join(" ", listing.warnings()))
-                        .strip());
+        throw notCovered(("the transaction history starts at transaction "
+                        + host.archive().firstSeq() + ", and no backup exists between that transaction and " + seq
+                        + ". " + String.join(" ", listing.warnings()))
+                .strip());
     }
 
     private RestorePoint replaying(Optional<StoredBackup> base, String from, long seq) throws InterruptedException {
@@ -144,7 +146,8 @@ record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) 
     long seqAt(EnginePosition position) throws InterruptedException {
         Resolution place = read(() -> host.archive().resolve(position));
         if (place.diverged() || place.dropped()) {
-            throw new EngineException("the engine's position " + position.text() + " is not in the transaction history");
+            throw new EngineException(
+                    "the engine's position " + position.text() + " is not in the transaction history");
         }
         return place.nextSeq() - 1;
     }

@@ -69,7 +69,8 @@ public final class ChangeEndpoints implements EndpointGroup {
         Selection selection = select(request, request.query("follow").isPresent() ? request.flag("follow") : events);
         return new Response.Streamed(events ? EVENTS : LINES, Map.of("X-Accel-Buffering", "no"), out -> {
             if (!readers.tryAcquire()) {
-                throw new ProblemException(Problem.busy(MAX_READERS + " clients are already reading the change stream from this node"));
+                throw new ProblemException(
+                        Problem.busy(MAX_READERS + " clients are already reading the change stream from this node"));
             }
             try {
                 stream(selection, new ChangeWriter(out, events));
@@ -106,7 +107,8 @@ public final class ChangeEndpoints implements EndpointGroup {
                     409,
                     "ahead-of-history",
                     "This node does not have transaction " + (from - 1) + " yet",
-                    "the transaction history of this node ends at " + log.committed().seq(),
+                    "the transaction history of this node ends at "
+                            + log.committed().seq(),
                     "Retry, or try another node."));
         }
         return new Selection(

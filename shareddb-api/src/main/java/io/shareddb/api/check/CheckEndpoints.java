@@ -81,11 +81,14 @@ public final class CheckEndpoints implements EndpointGroup {
         return Response.json(reports.stream()
                 .max(Comparator.comparing(report -> Instant.parse(report.endedAt())))
                 .orElseThrow(() -> new ProblemException(new Problem(
-                        404, "no-check", "No self-check report exists", "no reachable node has completed a self-check"))));
+                        404,
+                        "no-check",
+                        "No self-check report exists",
+                        "no reachable node has completed a self-check"))));
     }
 
     private Response step(Request request) throws InterruptedException {
-        
+
         return check.participant().answer(request.body(Participant.Call.class));
     }
 }

@@ -94,7 +94,9 @@ final class Comparison {
             inRound(this::confirm);
         }
         suspects.forEach((object, ballot) -> skipped.add(new Skipped(
-                object.kind(), object.qualifiedName(), ballot.error().orElse("the object kept changing during the self-check"))));
+                object.kind(),
+                object.qualifiedName(),
+                ballot.error().orElse("the object kept changing during the self-check"))));
         String outcome = skipped.isEmpty() ? "equal" : "incomplete";
         return new CheckReport(
                 differences.isEmpty() ? outcome : "different",
@@ -126,7 +128,8 @@ final class Comparison {
     private String summary() {
         String gaps = skipped.isEmpty() ? "" : " Not compared: " + count(skipped.size(), "item") + ".";
         if (differences.isEmpty()) {
-            return "No difference at transaction " + surveySeq + ": " + count(nodes.size(), "node") + ", " + count(tables, "table") + ", " + count(rows, "row") + "." + gaps;
+            return "No difference at transaction " + surveySeq + ": " + count(nodes.size(), "node") + ", "
+                    + count(tables, "table") + ", " + count(rows, "row") + "." + gaps;
         }
         return "Differences in " + count(differences.size(), "object") + " on "
                 + deviating().stream().map(NodeView::id).collect(Collectors.joining(", ")) + "." + gaps;

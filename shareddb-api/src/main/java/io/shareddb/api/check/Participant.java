@@ -1,10 +1,10 @@
 package io.shareddb.api.check;
 
 import io.shareddb.api.endpoint.Response;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.management.ManagementService;
-import io.shareddb.cluster.peer.Failures;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -50,8 +50,7 @@ final class Participant implements AutoCloseable {
         } catch (TimeoutException e) {
             return Response.nothing();
         } catch (ExecutionException e) {
-            throw new ProblemException(
-                    Problem.conflict(String.valueOf(Failures.cause(e).getMessage())));
+            throw new ProblemException(Problem.conflict(FailureText.of(e)));
         }
     }
 

@@ -7,12 +7,12 @@ import io.shareddb.api.endpoint.ForwardedResponse;
 import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.monitoring.NodeView;
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.cluster.peer.Failures;
 import io.shareddb.replication.log.NodeId;
 import java.io.IOException;
 import java.util.Collections;
@@ -101,7 +101,7 @@ final class Round implements AutoCloseable {
                                 answer.getKey(), response.json().path("detail").asText());
                     }
                 } catch (ExecutionException | IOException e) {
-                    throw new NodeException(answer.getKey(), Failures.cause(e).getMessage());
+                    throw new NodeException(answer.getKey(), FailureText.of(e));
                 }
             }
         }

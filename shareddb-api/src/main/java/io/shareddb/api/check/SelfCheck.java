@@ -3,6 +3,7 @@ package io.shareddb.api.check;
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.Preview;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.management.ClusterChanges;
@@ -15,7 +16,6 @@ import io.shareddb.api.operation.Progress;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;
-import io.shareddb.cluster.peer.Failures;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -138,12 +138,7 @@ public final class SelfCheck {
     }
 
     void failed(String title, Exception e) {
-        monitor.happened(
-                KIND,
-                "warn",
-                null,
-                title + " failed",
-                String.valueOf(Failures.cause(e).getMessage()));
+        monitor.happened(KIND, "warn", null, title + " failed", FailureText.of(e));
     }
 
     private Round round(List<NodeView> members) {
@@ -209,7 +204,7 @@ public final class SelfCheck {
         try {
             store.write(KIND, ClusterJson.mapper().writeValueAsString(report));
         } catch (IOException | StateException e) {
-            log.warn("cannot save the self-check report: {}", e.toString());
+            log.warn("cannot save the self-check report: {}", FailureText.of(e));
         }
         switch (report.outcome()) {
             case "different" -> tell("error", title + " found differences", report);
@@ -232,7 +227,7 @@ public final class SelfCheck {
                     ? Optional.empty()
                     : Optional.of(ClusterJson.mapper().readValue(json.get(), CheckReport.class));
         } catch (IOException | StateException e) {
-            log.warn("cannot read the self-check report: {}", e.toString());
+            log.warn("cannot read the self-check report: {}", FailureText.of(e));
             return Optional.empty();
         }
     }

@@ -1,5 +1,6 @@
 package io.shareddb.api.check;
 
+import io.shareddb.api.http.FailureText;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;
@@ -102,7 +103,7 @@ public final class UncheckedDefinitions {
         try {
             store.write(DOCUMENT, ClusterJson.mapper().writeValueAsString(now));
         } catch (IOException | StateException e) {
-            log.warn("cannot save the list of unchecked schema changes: {}", e.toString());
+            log.warn("cannot save the list of unchecked schema changes: {}", FailureText.of(e));
         }
     }
 }

@@ -143,7 +143,8 @@ public final class ClusterServer implements AutoCloseable {
             Membership plan = ClusterJson.mapper().readValue(body, Membership.class);
             JsonResponses.sendJson(exchange, 200, service.agree(plan));
         } catch (JsonProcessingException e) {
-            throw new ProblemException(Problem.badRequest("the request body is not a valid membership: " + e.getOriginalMessage()));
+            throw new ProblemException(
+                    Problem.badRequest("the request body is not a valid membership: " + e.getOriginalMessage()));
         } catch (IllegalArgumentException e) {
             throw new ProblemException(Problem.conflict(String.valueOf(e.getMessage())));
         }
@@ -162,7 +163,8 @@ public final class ClusterServer implements AutoCloseable {
     private void snapshot(HttpServerExchange exchange) {
         CopyForm form = form(exchange);
         SnapshotSource source = service.snapshot(form)
-                .orElseThrow(() -> new ProblemException(Problem.unavailable("this node cannot provide a snapshot now")));
+                .orElseThrow(
+                        () -> new ProblemException(Problem.unavailable("this node cannot provide a snapshot now")));
         if (!snapshots.tryAcquire()) {
             throw new ProblemException(Problem.busy(MAX_SNAPSHOTS + " snapshot transfers are already in progress"));
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.endpoint.ForwardedRequest;
 import io.shareddb.api.endpoint.ForwardedResponse;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
@@ -37,7 +38,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +46,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Asks the {@link ClusterServer} of other nodes. Thread-safe. */
 public final class HttpPeerClient
@@ -143,7 +142,8 @@ public final class HttpPeerClient
         try {
             request = request(address, method, path, body).timeout(limit).build();
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(new PeerException(Reason.FAILED, address + " is not a valid address", e));
+            return CompletableFuture.failedFuture(
+                    new PeerException(Reason.FAILED, address + " is not a valid address", e));
         }
         return client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
                 // the request's own limit ends with the answer's head
@@ -190,9 +190,7 @@ public final class HttpPeerClient
             return new PeerException(Reason.REFUSED, address + ": " + refusal.get(), failure);
         }
         Throwable cause = Failures.cause(failure);
-        String why = cause instanceof HttpTimeoutException || cause instanceof TimeoutException
-                ? "timed out"
-                : cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+        String why = FailureText.ofRequest(address.host(), cause);
         return new PeerException(Reason.UNREACHABLE, address + ": " + why, cause);
     }
 

@@ -113,7 +113,8 @@ public final class DataEndpoints implements EndpointGroup {
                         "time-limit",
                         "The statement took longer than " + options.limit().toSeconds() + " s",
                         "the statement was killed",
-                        "Reduce the number of rows that the statement reads, for example with an index, or" + " raise timeoutSeconds."))
+                        "Reduce the number of rows that the statement reads, for example with an index, or"
+                                + " raise timeoutSeconds."))
                 : SqlProblems.of(error);
     }
 

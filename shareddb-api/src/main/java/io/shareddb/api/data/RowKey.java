@@ -32,7 +32,8 @@ record RowKey(List<TableStructure.Field> columns, List<String> values) {
     static RowKey of(TableStructure table, String encoded) {
         String readOnly = table.readOnly();
         if (readOnly != null) {
-            throw new ProblemException(new Problem(409, "no-key", "The rows of this table cannot be edited individually", readOnly));
+            throw new ProblemException(
+                    new Problem(409, "no-key", "The rows of this table cannot be edited individually", readOnly));
         }
         List<TableStructure.Field> columns =
                 table.key().stream().map(table::column).toList();

@@ -147,8 +147,8 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
         if (!hasPlaces()
                 || values.size() != columns.size()
                 || values.subList(1, values.size()).contains(null)) {
-            throw new ProblemException(
-                    Problem.badRequest("after: " + place + " (expected: the \"next\" value of a response with the same sort order)"));
+            throw new ProblemException(Problem.badRequest(
+                    "after: " + place + " (expected: the \"next\" value of a response with the same sort order)"));
         }
         Builder builder = new Builder(values);
         return new Condition(builder.from(0) + indexRange(values.get(0)), builder.places, builder.given);

@@ -69,7 +69,9 @@ public final class SqlProblems {
         if (state.startsWith("08")) {
             return problem.withRemedy("If the statement was a write, check whether it was committed before you retry.");
         }
-        return DENIED.contains(number) ? problem.withRemedy("Use an account with the required privilege, or grant the privilege.") : problem;
+        return DENIED.contains(number)
+                ? problem.withRemedy("Use an account with the required privilege, or grant the privilege.")
+                : problem;
     }
 
     private static int status(int number, String state) {

@@ -51,7 +51,8 @@ final class Values {
                 return json;
             }
         } catch (IOException e) {
-            throw new ProblemException(Problem.badRequest("the request body is not valid JSON: " + String.valueOf(e.getMessage()).lines().findFirst().orElse("")));
+            throw new ProblemException(Problem.badRequest("the request body is not valid JSON: "
+                    + String.valueOf(e.getMessage()).lines().findFirst().orElse("")));
         }
         throw new ProblemException(Problem.badRequest("the request body is not a JSON object"));
     }

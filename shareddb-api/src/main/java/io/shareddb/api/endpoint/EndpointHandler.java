@@ -3,6 +3,7 @@ package io.shareddb.api.endpoint;
 import io.shareddb.api.endpoint.EndpointTable.Match;
 import io.shareddb.api.http.ClientWatch;
 import io.shareddb.api.http.ErrorHandler;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.Operations;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
@@ -70,7 +71,8 @@ public final class EndpointHandler implements HttpHandler {
         this.bodies = new RequestBodies(bodyTime);
         this.listener = listener;
         this.endpoints = new EndpointTable(endpoints);
-        this.internal = new EndpointTable(endpoints.stream().filter(Endpoint::internal).toList());
+        this.internal =
+                new EndpointTable(endpoints.stream().filter(Endpoint::internal).toList());
         this.authenticator = authenticator;
         this.nodes = nodes;
         this.otherwise = otherwise;
@@ -218,7 +220,10 @@ public final class EndpointHandler implements HttpHandler {
                     case LEADER ->
                         nodes.leader()
                                 .orElseThrow(() -> new ProblemException(new Problem(
-                                        503, "no-leader", "The cluster has no leader", "only the leader can handle this request")));
+                                        503,
+                                        "no-leader",
+                                        "The cluster has no leader",
+                                        "only the leader can handle this request")));
                     case NODE -> named(Request.decoded(match.parameters().getOrDefault("node", "")));
                 };
         return Optional.of(node).filter(other -> !other.equals(nodes.own()));
@@ -226,8 +231,8 @@ public final class EndpointHandler implements HttpHandler {
 
     private NodeId named(String name) {
         return nodes.named(name)
-                .orElseThrow(() -> new ProblemException(
-                        new Problem(404, "no-such-node", "Node " + name + " does not exist", "no member has this id or name")));
+                .orElseThrow(() -> new ProblemException(new Problem(
+                        404, "no-such-node", "Node " + name + " does not exist", "no member has this id or name")));
     }
 
     private Response forward(
@@ -327,7 +332,7 @@ public final class EndpointHandler implements HttpHandler {
             if (!exchange.isResponseStarted()) {
                 throw e;
             }
-            log.info("the response to {} was aborted: {}", exchange.getRequestPath(), e.toString());
+            log.info("the response to {} was aborted: {}", exchange.getRequestPath(), FailureText.of(e));
             exchange.getConnection().close();
         }
     }

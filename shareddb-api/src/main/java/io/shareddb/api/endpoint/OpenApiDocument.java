@@ -72,12 +72,14 @@ public final class OpenApiDocument {
         Set<String> described = new TreeSet<>();
         paths.forEachEntry((path, methods) -> methods.forEachEntry((method, operation) -> {
             if (!FOR_ALL_METHODS.contains(method)) {
-                described.add(method.toUpperCase(Locale.ROOT) + " " + path + " " + operation.path("x-scope").asText());
+                described.add(method.toUpperCase(Locale.ROOT) + " " + path + " "
+                        + operation.path("x-scope").asText());
             }
         }));
         Set<String> there = group.endpoints().stream()
                 .filter(endpoint -> !endpoint.internal())
-                .map(endpoint -> endpoint.method() + " " + endpoint.path() + " " + endpoint.scope().label())
+                .map(endpoint -> endpoint.method() + " " + endpoint.path() + " "
+                        + endpoint.scope().label())
                 .collect(Collectors.toCollection(TreeSet::new));
         if (!described.equals(there)) {
             throw new IllegalArgumentException(

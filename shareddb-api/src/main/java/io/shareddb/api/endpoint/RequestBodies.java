@@ -57,7 +57,8 @@ final class RequestBodies {
                                     same.setPersistent(false),
                                     failure instanceof RequestTooBigException
                                             ? tooLarge()
-                                            : Problem.badRequest("cannot read the request body: " + failure.getMessage()));
+                                            : Problem.badRequest(
+                                                    "cannot read the request body: " + failure.getMessage()));
                         });
     }
 

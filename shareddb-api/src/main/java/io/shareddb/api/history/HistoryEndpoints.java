@@ -116,7 +116,8 @@ public final class HistoryEndpoints implements EndpointGroup {
     private Endpoint.Handler limited(Endpoint.Handler handler) {
         return request -> {
             if (!readers.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)) {
-                throw new ProblemException(Problem.busy("too many requests are reading the transaction history; try again"));
+                throw new ProblemException(
+                        Problem.busy("too many requests are reading the transaction history; try again"));
             }
             try {
                 return handler.handle(request);
@@ -131,7 +132,8 @@ public final class HistoryEndpoints implements EndpointGroup {
     }
 
     static ProblemException noMember() {
-        return new ProblemException(Problem.unavailable("this node has not joined a cluster yet, so it has no transaction history"));
+        return new ProblemException(
+                Problem.unavailable("this node has not joined a cluster yet, so it has no transaction history"));
     }
 
     private static HistoryFilter filter(Request request) {
@@ -331,6 +333,7 @@ public final class HistoryEndpoints implements EndpointGroup {
         } catch (NumberFormatException e) {
             // told below
         }
-        throw new ProblemException(Problem.badRequest("range: " + text + " (expected: a duration such as 15m, 6h or 7d)"));
+        throw new ProblemException(
+                Problem.badRequest("range: " + text + " (expected: a duration such as 15m, 6h or 7d)"));
     }
 }

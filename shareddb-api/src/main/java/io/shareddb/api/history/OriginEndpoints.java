@@ -55,8 +55,10 @@ public final class OriginEndpoints implements EndpointGroup {
     @Override
     public List<Endpoint> endpoints() {
         return List.of(
-                Endpoint.of("GET", "/v1/nodes/{node}/origins", Scope.ADMIN, this::origins).at(Place.INTERNAL),
-                Endpoint.of("GET", "/v1/nodes/{node}/commits", Scope.ADMIN, this::commits).at(Place.INTERNAL));
+                Endpoint.of("GET", "/v1/nodes/{node}/origins", Scope.ADMIN, this::origins)
+                        .at(Place.INTERNAL),
+                Endpoint.of("GET", "/v1/nodes/{node}/commits", Scope.ADMIN, this::commits)
+                        .at(Place.INTERNAL));
     }
 
     @Override

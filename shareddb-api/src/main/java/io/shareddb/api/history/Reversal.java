@@ -133,8 +133,10 @@ final class Reversal {
                         409,
                         "changed-since",
                         conflicts.size() + " rows have changed since transaction " + transaction.seq(),
-                        "the changed rows include " + places() + (irreversibleRows == 0 ? "; nothing was undone" : partial()),
-                        "Use ?dryRun=true to list all conflicts. Set \"onConflict\" to \"keep\" to skip these" + " rows, or to \"overwrite\" to undo them too."));
+                        "the changed rows include " + places()
+                                + (irreversibleRows == 0 ? "; nothing was undone" : partial()),
+                        "Use ?dryRun=true to list all conflicts. Set \"onConflict\" to \"keep\" to skip these"
+                                + " rows, or to \"overwrite\" to undo them too."));
             }
             run("COMMIT");
             done = true;
@@ -168,7 +170,8 @@ final class Reversal {
             checks.add(new Check(
                     allowed() ? "warn" : "error",
                     switch (onConflict) {
-                        case REFUSE -> "Later transactions changed these rows: " + places() + ". Keep or overwrite them.";
+                        case REFUSE ->
+                            "Later transactions changed these rows: " + places() + ". Keep or overwrite them.";
                         case KEEP -> "Rows that later transactions changed will be skipped: " + places() + ".";
                         case OVERWRITE -> "Later changes will be lost: " + places() + ".";
                     }));
@@ -179,7 +182,9 @@ final class Reversal {
 
     private List<String> notes() {
         return cascaded.stream()
-                .map(table -> "Rows of " + table + " that a foreign key deleted or changed may not be restored. Use point-in-time" + " recovery to restore them.")
+                .map(table -> "Rows of " + table
+                        + " that a foreign key deleted or changed may not be restored. Use point-in-time"
+                        + " recovery to restore them.")
                 .toList();
     }
 
@@ -196,7 +201,8 @@ final class Reversal {
         changes = ExactChange.allOf(transaction, MOST_ROWS, MOST_BYTES);
         TransactionOverview whole = TransactionDecoder.overview(transaction, 2L * MOST_BYTES);
         if (!whole.complete() || whole.rows() != changes.size()) {
-            throw refused("the transaction is too large (expected: at most " + MOST_ROWS + " rows, " + (MOST_BYTES >> 20) + " MB in total and 4 MB per row)");
+            throw refused("the transaction is too large (expected: at most " + MOST_ROWS + " rows, "
+                    + (MOST_BYTES >> 20) + " MB in total and 4 MB per row)");
         }
         if (changes.isEmpty()) {
             throw refused("the transaction changed no rows, and schema changes cannot be undone");
@@ -259,7 +265,8 @@ final class Reversal {
     }
 
     private String partial() {
-        return "; the changes to " + irreversibleRows + " rows of non-transactional tables were already undone and remain undone";
+        return "; the changes to " + irreversibleRows
+                + " rows of non-transactional tables were already undone and remain undone";
     }
 
     /** Reads the definitions of the tables. Returns the rows as they are logged if there are triggers, else none. */
@@ -273,7 +280,8 @@ final class Reversal {
             return List.of();
         }
         if (changes.size() > MOST_ROWS_WITH_TRIGGERS || transaction.eventBytes() > MOST_BYTES_WITH_TRIGGERS) {
-            throw refused("the transaction is too large for tables with triggers (expected: at most " + MOST_ROWS_WITH_TRIGGERS + " rows and " + (MOST_BYTES_WITH_TRIGGERS >> 20) + " MB)");
+            throw refused("the transaction is too large for tables with triggers (expected: at most "
+                    + MOST_ROWS_WITH_TRIGGERS + " rows and " + (MOST_BYTES_WITH_TRIGGERS >> 20) + " MB)");
         }
         List<LoggedRow> rows = LoggedRow.allOf(transaction);
         for (String sql : rows.get(0).setup(format)) {
@@ -307,7 +315,7 @@ final class Reversal {
     private ProblemException refused(String reason) {
         return new ProblemException(new Problem(
                 409,
-                "not-revertible",
+                "cannot-undo",
                 "Transaction " + transaction.seq() + " cannot be undone",
                 reason + (irreversibleRows == 0 ? "" : partial())));
     }

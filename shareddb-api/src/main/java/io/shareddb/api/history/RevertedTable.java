@@ -133,7 +133,8 @@ final class RevertedTable {
             if (ROUNDED.matcher(then).lookingAt()
                     && !then.equals(now)
                     && !(then.matches("float|double") && now.startsWith(then))) {
-                throw refused.apply(table.name() + " is non-transactional, and its column " + column.name() + " has changed from " + then + " to " + now);
+                throw refused.apply(table.name() + " is non-transactional, and its column " + column.name()
+                        + " has changed from " + then + " to " + now);
             }
         }
     }
@@ -247,7 +248,8 @@ final class RevertedTable {
                     || String.valueOf(e.getSQLState()).matches("22...|01000"))) {
                 throw e;
             }
-            throw refused.apply(table.name() + " " + key(sought) + " cannot be set to its previous values: " + e.getMessage());
+            throw refused.apply(
+                    table.name() + " " + key(sought) + " cannot be set to its previous values: " + e.getMessage());
         }
         return conflicts;
     }

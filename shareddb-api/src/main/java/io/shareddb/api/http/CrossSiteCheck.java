@@ -47,9 +47,9 @@ public record CrossSiteCheck(Supplier<String> ownHost) {
             throw new ProblemException(Problem.badRequest("Host: " + authority + " (expected: one name or address)"));
         }
         if (!isLoopback(host.group(1)) && !host.group(1).equalsIgnoreCase(ownHost.get())) {
-            throw new ProblemException(
-                    Problem.misdirected(
-                            "Host: " + authority + " (expected: localhost, a loopback address or the node's own name); this check" + " prevents DNS rebinding"));
+            throw new ProblemException(Problem.misdirected("Host: " + authority
+                    + " (expected: localhost, a loopback address or the node's own name); this check"
+                    + " prevents DNS rebinding"));
         }
         checkOrigin(exchange);
     }

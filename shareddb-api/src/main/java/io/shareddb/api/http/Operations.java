@@ -23,10 +23,10 @@ public final class Operations {
                 return request;
             }
         } catch (IOException e) {
-            throw new ProblemException(Problem.badRequest("the body is no " + type.getSimpleName() + ": "
-                    + String.valueOf(e.getMessage()).lines().findFirst().orElse("")));
+            throw new ProblemException(
+                    Problem.badRequest("the request body is not a JSON object with the expected fields"));
         }
-        throw new ProblemException(Problem.badRequest("the body is null (expected: " + type.getSimpleName() + ")"));
+        throw new ProblemException(Problem.badRequest("the request body is null (expected: a JSON object)"));
     }
 
     /** Waits; ends the request with a problem if it fails. */
@@ -44,8 +44,8 @@ public final class Operations {
             }
             throw new IllegalStateException(text, cause);
         } catch (TimeoutException e) {
-            throw new ProblemException(Problem.unavailable(
-                    "the request did not finish within " + LIMIT_SECONDS + "s and may still complete; check the cluster status"));
+            throw new ProblemException(Problem.unavailable("the request did not finish within " + LIMIT_SECONDS
+                    + "s and may still complete; check the cluster status"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ProblemException(Problem.unavailable("this node is shutting down"));

@@ -1,5 +1,6 @@
 package io.shareddb.api.management;
 
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.monitoring.ClusterMonitor;
@@ -7,7 +8,6 @@ import io.shareddb.api.monitoring.NodeView;
 import io.shareddb.api.operation.Progress;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.DrainRequest;
-import io.shareddb.cluster.peer.Failures;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerReport;
@@ -111,7 +111,8 @@ public final class ClusterChanges {
                     monitor.node(node.id())
                             .map(now -> now.state() + ": " + now.reason())
                             .orElse("the node is no longer a member"),
-                    "The node hands over leadership as soon as another node can lead. Resume the node to" + " cancel the drain."));
+                    "The node hands over leadership as soon as another node can lead. Resume the node to"
+                            + " cancel the drain."));
         }
         return Map.of("node", node.id());
     }
@@ -157,7 +158,7 @@ public final class ClusterChanges {
                     409,
                     "no-node-there",
                     "No node is reachable at " + address,
-                    String.valueOf(Failures.cause(e).getMessage()),
+                    FailureText.of(e),
                     "Start Shared DB at that address with the same CLUSTER_SECRET and with DISCOVERY=wait."));
         }
     }

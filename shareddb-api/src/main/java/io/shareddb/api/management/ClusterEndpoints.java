@@ -46,7 +46,8 @@ public final class ClusterEndpoints implements EndpointGroup {
                         request -> Response.json(Map.of("items", monitor.view().nodes()))),
                 Endpoint.of("POST", "/v1/nodes", Scope.ADMIN, this::add),
                 Endpoint.of("GET", "/v1/nodes/{node}", Scope.READ, nodes::node),
-                Endpoint.of("GET", "/v1/nodes/{node}/details", Scope.READ, request -> Response.json(nodes.own())).at(Place.INTERNAL),
+                Endpoint.of("GET", "/v1/nodes/{node}/details", Scope.READ, request -> Response.json(nodes.own()))
+                        .at(Place.INTERNAL),
                 Endpoint.of("DELETE", "/v1/nodes/{node}", Scope.ADMIN, this::remove),
                 Endpoint.of("POST", "/v1/nodes/{node}/drain", Scope.OPERATE, this::drain),
                 Endpoint.of("POST", "/v1/nodes/{node}/resume", Scope.OPERATE, this::resume),
@@ -110,8 +111,8 @@ public final class ClusterEndpoints implements EndpointGroup {
 
     private Response add(Request request) throws Exception {
         String address = text(request.json(), "address")
-                .orElseThrow(() -> new ProblemException(
-                        Problem.badRequest("address: missing (expected: the node's host, or host:port with its cluster port)")));
+                .orElseThrow(() -> new ProblemException(Problem.badRequest(
+                        "address: missing (expected: the node's host, or host:port with its cluster port)")));
         PeerReport found = changes.find(address);
         return change(
                 request,

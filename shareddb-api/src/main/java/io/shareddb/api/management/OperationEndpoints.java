@@ -130,7 +130,10 @@ public final class OperationEndpoints implements EndpointGroup {
             }
         }
         throw new ProblemException(new Problem(
-                404, "no-such-operation", "Operation " + id + " does not exist", "no reachable node has a record of this operation"));
+                404,
+                "no-such-operation",
+                "Operation " + id + " does not exist",
+                "no reachable node has a record of this operation"));
     }
 
     private CompletableFuture<ForwardedResponse> ask(NodeId node, String method, Request request, String id) {

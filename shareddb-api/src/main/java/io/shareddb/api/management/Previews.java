@@ -32,14 +32,17 @@ final class Previews {
                     .build();
         }
         if (to.id().equals(leader)) {
-            return checks.ok(leader + " is already the leader, so nothing will change.").build();
+            return checks.ok(leader + " is already the leader, so nothing will change.")
+                    .build();
         }
         if (!candidate(to)) {
             return checks.error(to.id() + " cannot become the leader now: "
                             + (Boolean.FALSE.equals(to.votes()) || to.kind().equals("witness")
                                     ? "it is a " + to.kind()
                                             + (to.kind().equals("full") ? " node that is not a voter yet" : "")
-                                    : to.serves() ? "its disk does not accept writes" : "it is " + to.state() + because(to))
+                                    : to.serves()
+                                            ? "its disk does not accept writes"
+                                            : "it is " + to.state() + because(to))
                             + ".")
                     .build();
         }
@@ -126,7 +129,7 @@ final class Previews {
                     voters,
                     voters == 1 ? " is" : "s are",
                     left,
-                    left == 1 ? "s" : "",
+                    left == 1 ? "is" : "are",
                     needed);
             if (left >= needed) {
                 if (left == needed) {
@@ -154,7 +157,8 @@ final class Previews {
     static Preview reseed(ClusterView now, NodeView node) {
         Preview.Builder checks = new Preview.Builder();
         if (node.id().equals(now.leader())) {
-            return checks.error(node.id() + " is the leader. Switch over first.").build();
+            return checks.error(node.id() + " is the leader. Switch over first.")
+                    .build();
         }
         if (node.state().equals(NodeView.UNREACHABLE)) {
             return checks.error(node.id() + " is unreachable" + because(node) + ".")

@@ -34,9 +34,9 @@ record SourceCheck(
             if (source.isLoopbackAddress()) {
                 crossSite.check(exchange);
             } else if (!others.test(source)) {
-                throw new ProblemException(
-                        Problem.forbidden("The address " + source.getHostAddress() + " is not allowed to connect to this node.")
-                                .withRemedy("Add the address to the setting ALLOWED_CLIENTS."));
+                throw new ProblemException(Problem.forbidden(
+                                "The address " + source.getHostAddress() + " is not allowed to connect to this node.")
+                        .withRemedy("Add the address to the setting ALLOWED_CLIENTS."));
             } else if (requireTls && !exchange.getRequestScheme().equals("https")) {
                 upgrade(exchange);
                 return;

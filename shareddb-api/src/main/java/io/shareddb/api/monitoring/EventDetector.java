@@ -141,7 +141,12 @@ final class EventDetector {
         String took = seconds(Duration.between(before.since(), at));
         switch (before.state()) {
             case "DRAINING" ->
-                tell("node", "info", node.id(), node.id() + " is back in service", "The node was drained for " + took + ".");
+                tell(
+                        "node",
+                        "info",
+                        node.id(),
+                        node.id() + " is back in service",
+                        "The node was drained for " + took + ".");
             default -> tell("node", "info", node.id(), node.id() + " recovered", "Recovery took " + took + ".");
         }
     }
@@ -167,7 +172,12 @@ final class EventDetector {
             }
             case WARN -> tell("disk", "warn", own.id(), "The disk of " + own.id() + " is nearly full", free);
             case REFUSE ->
-                tell("disk", "error", own.id(), "The disk of " + own.id() + " is full, so the node refuses writes", free);
+                tell(
+                        "disk",
+                        "error",
+                        own.id(),
+                        "The disk of " + own.id() + " is full, so the node refuses writes",
+                        free);
             case FAILED ->
                 tell("disk", "error", own.id(), "The disk of " + own.id() + " is not writable", own.reason());
         }
@@ -198,7 +208,8 @@ final class EventDetector {
             missing |= answers && note == null;
             votes.add(
                     note == null
-                            ? new Vote(node.id(), null, answers ? "has not seen the leader change yet" : "did not respond")
+                            ? new Vote(
+                                    node.id(), null, answers ? "has not seen the leader change yet" : "did not respond")
                             : new Vote(node.id(), String.valueOf(note.seq()), note.text()));
         }
         if (missing && Duration.between(opened, clock.instant()).compareTo(NOTES) < 0) {
@@ -232,8 +243,9 @@ final class EventDetector {
             why = " (" + former + " " + trouble + ")";
             level = trouble.equals(NodeView.STOPS) || trouble.equals(NodeView.WAS_STOPPED) ? "info" : "error";
         }
-        String detail =
-                order.map(operation -> "Requested by " + operation.by() + ". ").orElse("") + "The new leader accepted writes " + Duration.between(change.at(), opened).toMillis() + " ms after its election.";
+        String detail = order.map(operation -> "Requested by " + operation.by() + ". ")
+                        .orElse("") + "The new leader accepted writes "
+                + Duration.between(change.at(), opened).toMillis() + " ms after its election.";
         tell("leader", level, own.id(), own.id() + " became the leader" + why, detail, opened, votes);
     }
 
@@ -256,7 +268,7 @@ final class EventDetector {
         if (started != null && Instant.parse(started).isAfter(changed.minusSeconds(2))) {
             return "was restarted";
         }
-        return former.serves() || former.reason().isEmpty() ? "" : "says: " + former.reason();
+        return former.serves() || former.reason().isEmpty() ? "" : "reports: " + former.reason();
     }
 
     private void others(ClusterView now) {

@@ -1,6 +1,7 @@
 package io.shareddb.api.monitoring;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.replication.folder.DurableFiles;
 import java.io.IOException;
@@ -61,7 +62,7 @@ final class EventLog {
                 parse(line).ifPresent(this::keep);
             }
         } catch (IOException e) {
-            log.warn("cannot read the event history: {}", e.toString());
+            log.warn("cannot read the event history: {}", FailureText.of(e));
         }
     }
 
@@ -119,7 +120,7 @@ final class EventLog {
             writable = true;
         } catch (IOException e) {
             if (writable) {
-                log.warn("cannot save events to disk, keeping them in memory: {}", e.toString());
+                log.warn("cannot save events to disk, keeping them in memory: {}", FailureText.of(e));
             }
             writable = false;
         }

@@ -44,7 +44,8 @@ public record Health(String level, String sentence, String advice) {
             return new Health(
                     "error",
                     sentence + "; " + NodeStatus.RESTORING,
-                    "Writes resume when the restore completes. For its progress, see shareddb operation" + " list and the leader's log.");
+                    "Writes resume when the restore completes. For its progress, see shareddb operation"
+                            + " list and the leader's log.");
         }
         String level = writes ? remarks.isEmpty() ? "ok" : "warn" : "error";
         return new Health(level, sentence, advice(writes, quorum));
@@ -62,7 +63,8 @@ public record Health(String level, String sentence, String advice) {
             case NodeView.UNREACHABLE -> remarks.add(node.id() + " is unreachable");
             case "STARTING" -> remarks.add(node.id() + " is starting");
             case "RESEEDING" ->
-                remarks.add(node.id() + " is reseeding" + (node.copyPercent() == null
+                remarks.add(node.id() + " is reseeding"
+                        + (node.copyPercent() == null
                                 ? ""
                                 : String.format(Locale.ROOT, " (%.0f%%)", node.copyPercent())));
             case "STALLED" -> remarks.add(node.id() + " is not applying transactions");
@@ -87,7 +89,8 @@ public record Health(String level, String sentence, String advice) {
     private static String advice(boolean writes, Quorum quorum) {
         if (!writes) {
             return quorum.alive() < quorum.needed()
-                    ? "Writes need " + quorum.needed() + " of " + quorum.voters() + " voters, and " + quorum.alive() + (quorum.alive() == 1 ? " is reachable." : " are reachable.")
+                    ? "Writes need " + quorum.needed() + " of " + quorum.voters() + " voters, and " + quorum.alive()
+                            + (quorum.alive() == 1 ? " is reachable." : " are reachable.")
                     : "Writes wait until a new leader is elected, which takes a few seconds.";
         }
         return switch (quorum.canLose()) {

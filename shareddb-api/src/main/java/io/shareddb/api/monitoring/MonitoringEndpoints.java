@@ -62,7 +62,8 @@ public final class MonitoringEndpoints implements EndpointGroup {
                                 "/v1/nodes/{node}/report",
                                 Scope.READ,
                                 request -> Response.json(
-                                        monitor.report(request.query("after").orElse("")))).at(Place.INTERNAL));
+                                        monitor.report(request.query("after").orElse(""))))
+                        .at(Place.INTERNAL));
     }
 
     @Override
@@ -106,7 +107,8 @@ public final class MonitoringEndpoints implements EndpointGroup {
                     };
             return Math.min(Long.parseLong(matcher.group(1)) * unit, DAY_SECONDS);
         }
-        throw new ProblemException(Problem.badRequest("range: " + range + " (expected: a duration such as 15m, 1h or 24h)"));
+        throw new ProblemException(
+                Problem.badRequest("range: " + range + " (expected: a duration such as 15m, 1h or 24h)"));
     }
 
     /** What the node knows that has watched for longest; nothing if none answers. */
@@ -124,7 +126,8 @@ public final class MonitoringEndpoints implements EndpointGroup {
                         points(answer.get(ANSWER_SECONDS, TimeUnit.SECONDS).json(), from);
                 most = points.size() > most.size() ? points : most;
             } catch (ExecutionException | TimeoutException | IOException e) {
-                log.debug("cannot get the metrics history from another node: {}", e.toString()); // the charts begin later
+                log.debug(
+                        "cannot get the metrics history from another node: {}", e.toString()); // the charts begin later
             }
         }
         return most;

@@ -95,8 +95,8 @@ public final class OperationRegistry implements AutoCloseable {
             try {
                 run.thread = threads.submit(run);
             } catch (RejectedExecutionException e) {
-                throw new ProblemException(
-                        Problem.busy(MAX_RUNNING + " operations are already running").withRemedy("Wait for an operation to finish."));
+                throw new ProblemException(Problem.busy(MAX_RUNNING + " operations are already running")
+                        .withRemedy("Wait for an operation to finish."));
             }
             runs.put(run.id, run);
         }
@@ -304,8 +304,8 @@ public final class OperationRegistry implements AutoCloseable {
                     return;
                 }
                 if (!now.cancellable()) {
-                    throw new ProblemException(Problem.conflict(
-                            order.title() + " cannot be cancelled in this phase: " + now.phase()));
+                    throw new ProblemException(
+                            Problem.conflict(order.title() + " cannot be cancelled in this phase: " + now.phase()));
                 }
                 if (running != null) {
                     running.cancel(true);

@@ -1,5 +1,6 @@
 package io.shareddb.api.operation;
 
+import io.shareddb.api.http.FailureText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
@@ -47,7 +48,7 @@ public final class RepeatedTask {
             Thread.currentThread().interrupt();
         } catch (IOException | RuntimeException e) {
             if (!executor.isShutdown() && !e.toString().equals(lastFailure)) {
-                log.warn("cannot {}, will retry: {}", purpose, e.toString());
+                log.warn("cannot {}, will retry: {}", purpose, FailureText.of(e));
             }
             lastFailure = e.toString();
         }

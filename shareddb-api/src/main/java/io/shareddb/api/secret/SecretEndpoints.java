@@ -64,8 +64,11 @@ public final class SecretEndpoints implements EndpointGroup {
         if (!byAddress && !caller.scope().includes(Scope.SECRETS)) {
             throw new ProblemException(
                     caller.scope() == Scope.NONE
-                            ? Problem.unauthorized("reading secrets requires an administrator or an API token with the scope secrets")
-                            : Problem.forbidden(caller.name() + " is not allowed to read secrets (needed: an API token with the scope secrets, or an" + " administrator)"));
+                            ? Problem.unauthorized(
+                                    "reading secrets requires an administrator or an API token with the scope secrets")
+                            : Problem.forbidden(caller.name()
+                                    + " is not allowed to read secrets (needed: an API token with the scope"
+                                    + " secrets, or an administrator)"));
         }
         String name = name(request);
         int version = request.query("version", 0, 1, Integer.MAX_VALUE);
@@ -87,7 +90,8 @@ public final class SecretEndpoints implements EndpointGroup {
                     Problem.badRequest("value (expected: a string of at most " + MAX_CHARACTERS + " characters)"));
         }
         if (request.dryRun()) {
-            return Preview.allowing("The secret " + name + (exists(name) ? " will get a new version." : " will be created."));
+            return Preview.allowing(
+                    "The secret " + name + (exists(name) ? " will get a new version." : " will be created."));
         }
         int version = secrets.put(name, value.textValue(), request.caller().name());
         return Response.json(Map.of("name", name, "version", version));

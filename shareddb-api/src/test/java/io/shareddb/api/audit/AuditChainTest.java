@@ -42,12 +42,12 @@ class AuditChainTest {
         assertThat(verify(removed).problem()).isEqualTo("entry 2 is missing: entry 3 follows entry 1");
         List<String> added = export();
         added.add(2, "no entry");
-        assertThat(verify(added).problem()).isEqualTo("what follows entry 2 is no entry");
+        assertThat(verify(added).problem()).isEqualTo("the line after entry 2 is not a valid entry");
         List<String> rewritten = export();
         String entry = "{\"number\":2,\"user\":\"mira\"}";
         rewritten.set(1, AuditChain.hash(rewritten.get(0).substring(0, 64), entry) + " " + entry);
         assertThat(verify(rewritten))
                 .isEqualTo(new AuditChain.Result(
-                        2, rewritten.get(1).substring(0, 64), "entry 3 was altered, or one before it was replaced"));
+                        2, rewritten.get(1).substring(0, 64), "entry 3 was altered, or an earlier entry was replaced"));
     }
 }

@@ -396,7 +396,7 @@ class ClusterServerTest {
     void nodeWithoutACopySaysSo() {
         assertThatThrownBy(() -> client.open(donor, CopyForm.ROWS))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no copy to give");
+                .hasMessageContaining("cannot provide a snapshot");
     }
 
     @Test
@@ -440,7 +440,7 @@ class ClusterServerTest {
         });
         try (InputStream first = client.open(donor, CopyForm.ROWS);
                 InputStream second = client.open(donor, CopyForm.ROWS)) {
-            assertThatThrownBy(() -> client.open(donor, CopyForm.ROWS)).hasMessageContaining("under way already");
+            assertThatThrownBy(() -> client.open(donor, CopyForm.ROWS)).hasMessageContaining("already in progress");
             release.countDown();
             assertThat(first.readAllBytes()).hasSize(100_000);
             assertThat(second.readAllBytes()).hasSize(100_000);

@@ -38,7 +38,7 @@ class StallGuardTest {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket socket = new Socket(silent.getInetAddress(), silent.getLocalPort());
                 StallGuard guard = new StallGuard(socket.getInputStream(), Duration.ofMillis(100), timer)) {
-            assertThatThrownBy(guard::read).isInstanceOf(IOException.class).hasMessageContaining("nothing came");
+            assertThatThrownBy(guard::read).isInstanceOf(IOException.class).hasMessageContaining("no data received");
         }
     }
 }

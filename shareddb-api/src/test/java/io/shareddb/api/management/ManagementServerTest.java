@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.shareddb.api.endpoint.Caller;
+import io.shareddb.api.endpoint.ForwardedRequest;
+import io.shareddb.api.endpoint.Scope;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.DrainRequest;
 import io.shareddb.cluster.peer.EngineSummary;
@@ -186,6 +189,18 @@ class ManagementServerTest {
     }
 
     @Test
+    void routesBetweenNodesAreServedOnlyWhenForwarded() throws Exception {
+        String path = "/v1/nodes/node1/report";
+        Caller node = new Caller("node2", Scope.READ, "127.0.0.1", null);
+
+        assertThat(get(path).statusCode()).isEqualTo(404);
+        assertThat(post(path, "application/json", "{}").statusCode()).isEqualTo(404);
+        assertThat(get("/v1/openapi.json").body()).doesNotContain("/report", "/details");
+        assertThat(server.answer(ForwardedRequest.get(path, Map.of(), node)).status())
+                .isEqualTo(200);
+    }
+
+    @Test
     void operationIsAnsweredAtOnceAndTellsItsResultOrWhyNothingChanged() throws Exception {
         HttpResponse<String> started = post("/v1/cluster/switchover", "application/json", "{\"to\":\"node1\"}");
         assertThat(started.statusCode()).isEqualTo(202);
@@ -199,7 +214,7 @@ class ManagementServerTest {
                 .contains("urn:shareddb:no-such-node", "node: x (expected: one of node1, node2, node3)");
         HttpResponse<String> refused = post("/v1/cluster/switchover", "application/json", "{\"to\":\"node3\"}");
         assertThat(refused.statusCode()).isEqualTo(409);
-        assertThat(refused.body()).contains("node3 cannot lead now");
+        assertThat(refused.body()).contains("node3 cannot become the leader now");
 
         JsonNode failed = ended(post("/v1/nodes/node2/drain", "application/json", "{}"));
         assertThat(failed.path("state").asText()).isEqualTo("failed");
@@ -349,7 +364,7 @@ class ManagementServerTest {
         assertThat(cluster.path("epoch").asLong()).isEqualTo(5);
         assertThat(cluster.path("leader").asText()).isEqualTo("node1");
         assertThat(cluster.path("health").path("sentence").asText())
-                .isEqualTo("2 of 3 nodes healthy; node3 does not answer");
+                .isEqualTo("2 of 3 nodes healthy; node3 is unreachable");
         JsonNode leader = cluster.path("nodes").path(0);
         assertThat(leader.path("role").asText()).isEqualTo("leader");
         assertThat(leader.path("state").asText()).isEqualTo("LEADING");

@@ -94,14 +94,14 @@ class EventDetectorTest {
     @Test
     void formerLeaderThatDoesNotAnswerIsTheReason() {
         ClusterEvent event = change(new Seen(false), List.of(operation("drain", "node3")));
-        assertThat(event.text()).isEqualTo("node2 became the leader (node1 does not answer)");
+        assertThat(event.text()).isEqualTo("node2 became the leader (node1 is unreachable)");
         assertThat(event.level()).isEqualTo("error");
         assertThat(event.votes())
                 .containsExactly(
                         new ClusterEvent.Vote("node1", "11", "followed node1"),
                         new ClusterEvent.Vote("node2", "12", "takes over"),
                         new ClusterEvent.Vote("node3", "11", "followed node1"));
-        assertThat(log.newest(10, one -> one.text().equals("node1 does not answer")))
+        assertThat(log.newest(10, one -> one.text().equals("node1 is unreachable")))
                 .hasSize(1);
     }
 

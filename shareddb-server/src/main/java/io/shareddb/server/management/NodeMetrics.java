@@ -126,30 +126,38 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     private void node() {
-        status("committed.seq", "Sequence number of the last committed transaction known to this node", "", NodeStatus::committedSeq);
-        status("applied.seq", "Sequence number of the last transaction applied to the engine", "", NodeStatus::appliedSeq);
+        status(
+                "committed.seq",
+                "Sequence number of the last committed transaction known to this node",
+                "",
+                NodeStatus::committedSeq);
+        status(
+                "applied.seq",
+                "Sequence number of the last transaction applied to the engine",
+                "",
+                NodeStatus::appliedSeq);
         status(
                 "lag.transactions",
                 "Committed transactions that the engine has not applied yet",
                 "",
                 status -> Math.max(0, status.committedSeq() - status.appliedSeq()));
-        status("lag", "Age of the oldest transaction that the engine has not applied yet", "seconds", NodeStatus::lagSeconds);
         status(
-                "epoch",
-                "Current epoch, which increases with every leader change",
-                "",
-                NodeStatus::epoch);
+                "lag",
+                "Age of the oldest transaction that the engine has not applied yet",
+                "seconds",
+                NodeStatus::lagSeconds);
+        status("epoch", "Current epoch, which increases with every leader change", "", NodeStatus::epoch);
         status("writable", "1 if this node accepts writes, otherwise 0", "", status -> status.writable() ? 1 : 0);
         status("readable", "1 if this node serves reads, otherwise 0", "", status -> status.readable() ? 1 : 0);
-        status("leader.known", "1 if this node knows the leader, otherwise 0", "", status -> status.leader() == null ? 0 : 1);
         status(
-                "copy.ratio",
-                "Progress of the current reseed from 0 to 1, or 0 if none is running",
+                "leader.known",
+                "1 if this node knows the leader, otherwise 0",
                 "",
-                status -> {
-                    Double percent = status.copyPercent();
-                    return percent == null ? 0 : percent / 100;
-                });
+                status -> status.leader() == null ? 0 : 1);
+        status("copy.ratio", "Progress of the current reseed from 0 to 1, or 0 if none is running", "", status -> {
+            Double percent = status.copyPercent();
+            return percent == null ? 0 : percent / 100;
+        });
         gauge(
                 "members",
                 "Nodes in the cluster, including this node",
@@ -203,7 +211,10 @@ public final class NodeMetrics implements AutoCloseable {
                 "refused.connections",
                 "Connections refused because of their address or a connection limit",
                 ProxyMetrics.Counters::refused);
-        proxy("denied.logins", "Logins denied because of a wrong user name or password", ProxyMetrics.Counters::deniedLogins);
+        proxy(
+                "denied.logins",
+                "Logins denied because of a wrong user name or password",
+                ProxyMetrics.Counters::deniedLogins);
         proxy("idle.cut", "Sessions closed by the idle timeout", ProxyMetrics.Counters::idleCuts);
         proxy(
                 "slow.readers.cut",
@@ -229,16 +240,19 @@ public final class NodeMetrics implements AutoCloseable {
                 "read.wait.timeouts",
                 "Reads sent to the leader because the wait for this node's engine timed out",
                 ProxyMetrics.Counters::ownWriteTimeouts);
-        proxy("held.commits", "Commits whose response was held until the Raft log committed them", ProxyMetrics.Counters::heldOks);
+        proxy(
+                "held.commits",
+                "Commits whose response was held until the Raft log committed them",
+                ProxyMetrics.Counters::heldOks);
         proxy(
                 "unknown.outcomes",
                 "Commits reported to the client with an unknown outcome",
                 ProxyMetrics.Counters::unknownOutcomes);
+        proxy("rollbacks", "Transactions rolled back because the leader was lost", ProxyMetrics.Counters::rollbacks);
         proxy(
-                "rollbacks",
-                "Transactions rolled back because the leader was lost",
-                ProxyMetrics.Counters::rollbacks);
-        proxy("leader.timeouts", "Statements that timed out waiting for a leader", ProxyMetrics.Counters::leaderTimeouts);
+                "leader.timeouts",
+                "Statements that timed out waiting for a leader",
+                ProxyMetrics.Counters::leaderTimeouts);
         proxy(
                 "retried.statements",
                 "Statements retried because the first attempt did not execute them",

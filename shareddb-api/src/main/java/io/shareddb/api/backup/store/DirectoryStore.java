@@ -1,5 +1,6 @@
 package io.shareddb.api.backup.store;
 
+import io.shareddb.api.http.FailureText;
 import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.folder.Folders;
 import java.io.IOException;
@@ -80,7 +81,7 @@ public record DirectoryStore(String name, Path directory) implements BackupStore
             return Optional.of(Backup.parse(Files.readAllBytes(manifest)).withoutTables())
                     .filter(backup -> Files.exists(file(backup)));
         } catch (IOException e) {
-            log.warn("skipping the unreadable backup manifest {}: {}", manifest, e.toString());
+            log.warn("skipping the unreadable backup manifest {}: {}", manifest, FailureText.of(e));
             return Optional.empty();
         }
     }

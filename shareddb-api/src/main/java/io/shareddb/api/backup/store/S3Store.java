@@ -71,7 +71,8 @@ public final class S3Store implements BackupStore {
     public void add(Backup backup, Path file, Workspace workspace) throws IOException {
         long partBytes = Math.max(MIN_PART_BYTES, backup.bytes() / MAX_PARTS + 1);
         if (partBytes > MAX_PART_BYTES) {
-            throw new IOException("uploading a file of this size to S3 requires a heap of " + ((partBytes * 8) >> 20) + " MB");
+            throw new IOException(
+                    "uploading a file of this size to S3 requires a heap of " + ((partBytes * 8) >> 20) + " MB");
         }
         String upload = call(() -> object(backup.file())
                 .query("uploads")

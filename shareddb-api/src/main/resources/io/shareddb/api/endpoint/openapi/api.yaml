@@ -8,7 +8,7 @@ info:
     sizes are in bytes. Errors are problem details (RFC 9457). The field x-scope names the scope that an operation
     requires.
 servers: [{url: /}]
-security: [{session: []}, {password: []}, {token: []}]
+security: [{login: []}, {password: []}, {token: []}]
 paths:
   /v1/openapi.json:
     get:
@@ -63,7 +63,7 @@ paths:
         "503": {$ref: "#/components/responses/Probe"}
 components:
   securitySchemes:
-    session: {type: apiKey, in: cookie, name: shareddb-session, description: Set by POST /v1/login. Requests that change something also require the header X-CSRF-Token.}
+    login: {type: apiKey, in: cookie, name: shareddb-session, description: Set by POST /v1/login. Requests that change something also require the header X-CSRF-Token.}
     password: {type: http, scheme: basic, description: A database account.}
     token: {type: http, scheme: bearer, description: An API token.}
   responses:

@@ -43,7 +43,7 @@ paths:
   /v1/transactions/{seq}/undo:
     post:
       summary: Undo a transaction by committing the opposite changes
-      operationId: revertTransaction
+      operationId: undoTransaction
       x-scope: operate
       parameters:
         - {$ref: "#/components/parameters/TransactionSeq"}
@@ -57,7 +57,7 @@ paths:
               properties:
                 onConflict: {enum: [refuse, keep, overwrite], default: refuse, description: The handling of rows that later transactions changed.}
       responses:
-        "200": {description: "The undone changes, or the preview for a dry run", content: {application/json: {schema: {$ref: "#/components/schemas/Reversal"}}}}
+        "200": {description: "The undone changes, or the preview for a dry run", content: {application/json: {schema: {$ref: "#/components/schemas/Undo"}}}}
 components:
   parameters:
     TransactionSeq: {name: seq, in: path, required: true, schema: {$ref: "#/components/schemas/Seq"}}
@@ -116,7 +116,7 @@ components:
             type: object
             required: [transactions, inserted, updated, deleted]
             properties: {transactions: {type: integer}, inserted: {type: integer}, updated: {type: integer}, deleted: {type: integer}}
-    Reversal:
+    Undo:
       type: object
       required: [seq, allowed, checks, rows, tables, conflicts, notes]
       properties:

@@ -3,7 +3,7 @@ paths:
     get:
       deprecated: true
       summary: Get the cluster status; replaced by GET /v1/cluster
-      operationId: originalStatus
+      operationId: fluxStatus
       x-scope: read
       responses:
         "200":
@@ -18,20 +18,20 @@ paths:
                   sequenceNumber: {type: integer}
                   masterIP: {type: string}
                   taskStatus: {type: integer}
-                  clusterStatus: {type: array, items: {$ref: "#/components/schemas/OriginalNode"}}
+                  clusterStatus: {type: array, items: {$ref: "#/components/schemas/FluxNode"}}
   /nodelist:
     get:
       deprecated: true
       summary: List the nodes; replaced by GET /v1/nodes
-      operationId: originalNodes
+      operationId: fluxNodes
       x-scope: read
       responses:
-        "200": {description: All nodes, content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/OriginalNode"}}}}}
+        "200": {description: All nodes, content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/FluxNode"}}}}}
   /getLogDateRange:
     get:
       deprecated: true
       summary: Get the time range of this node's transaction history
-      operationId: originalLogDates
+      operationId: fluxLogDates
       x-scope: read
       responses:
         "200": {description: "Milliseconds since 1970, or an empty object if the history is empty", content: {application/json: {schema: {type: object, properties: {min_timestamp: {type: integer}, max_timestamp: {type: integer}}}}}}
@@ -39,7 +39,7 @@ paths:
     get:
       deprecated: true
       summary: List transactions; replaced by GET /v1/transactions
-      operationId: originalLog
+      operationId: fluxLog
       x-scope: read
       parameters:
         - {name: starttime, in: query, required: true, description: Milliseconds since 1970., schema: {type: integer}}
@@ -54,7 +54,7 @@ paths:
     get:
       deprecated: true
       summary: Check whether the caller is logged in; replaced by GET /v1/login
-      operationId: originalIsLoggedIn
+      operationId: fluxIsLoggedIn
       x-scope: read
       responses:
         "200": {description: "OK", content: {text/plain: {schema: {type: string}}}}
@@ -62,7 +62,7 @@ paths:
     get:
       deprecated: true
       summary: Log out; replaced by DELETE /v1/login
-      operationId: originalLogout
+      operationId: fluxLogout
       x-scope: none
       security: []
       responses:
@@ -71,33 +71,33 @@ paths:
     get:
       deprecated: true
       summary: Read a secret; replaced by GET /v1/secrets/{name}
-      operationId: originalReadSecret
+      operationId: fluxReadSecret
       x-scope: none
-      parameters: [{$ref: "#/components/parameters/originalKey"}]
+      parameters: [{$ref: "#/components/parameters/FluxSecretName"}]
       responses:
         "200": {description: The value, content: {text/plain: {schema: {type: string}}}}
     post:
       deprecated: true
       summary: Store a secret; replaced by PUT /v1/secrets/{name}
-      operationId: originalWriteSecret
+      operationId: fluxWriteSecret
       x-scope: admin
-      parameters: [{$ref: "#/components/parameters/originalKey"}]
+      parameters: [{$ref: "#/components/parameters/FluxSecretName"}]
       requestBody: {content: {application/json: {schema: {type: object, required: [value], properties: {value: {type: string}}}}}}
       responses:
         "200": {description: The secret's new version, content: {application/json: {schema: {type: object}}}}
     delete:
       deprecated: true
       summary: Delete a secret; replaced by DELETE /v1/secrets/{name}
-      operationId: originalDeleteSecret
+      operationId: fluxDeleteSecret
       x-scope: admin
-      parameters: [{$ref: "#/components/parameters/originalKey"}]
+      parameters: [{$ref: "#/components/parameters/FluxSecretName"}]
       responses:
         "204": {description: The secret was deleted}
 components:
   parameters:
-    originalKey: {name: key, in: path, required: true, schema: {type: string}}
+    FluxSecretName: {name: key, in: path, required: true, schema: {type: string}}
   schemas:
-    OriginalNode:
+    FluxNode:
       type: object
       required: [ip, active, seqNo, staticIp, osUptime, masterIP]
       properties:

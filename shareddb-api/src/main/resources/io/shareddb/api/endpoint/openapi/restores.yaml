@@ -6,7 +6,7 @@ paths:
         The restore is added to the transaction history. The operation's result is {"seq", "undoSeq", "tables",
         "definitions"}, and a restore to undoSeq undoes it. A dry run returns 200 with the preview. A slow dry run
         returns 202 with an operation whose result is the preview.
-      operationId: rollBack
+      operationId: restore
       x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:

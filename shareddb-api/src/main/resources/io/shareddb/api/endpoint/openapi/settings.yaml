@@ -2,7 +2,7 @@ paths:
   /v1/settings:
     get:
       summary: List this node's settings and the values that differ on other nodes
-      operationId: getConfig
+      operationId: listSettings
       x-scope: read
       parameters:
         - {name: here, in: query, description: Do not query other nodes., schema: {type: boolean}}
@@ -26,7 +26,7 @@ paths:
                   missing: {type: array, items: {type: string}, description: Nodes that did not respond.}
     patch:
       summary: Change settings on all nodes, immediately and persistently
-      operationId: changeConfig
+      operationId: changeSettings
       x-scope: admin
       parameters: [{$ref: "#/components/parameters/DryRun"}]
       requestBody:

@@ -391,7 +391,7 @@ class ApiAccessIT {
                         .asText();
         assertThat(json(leader, "GET", creation, "", operator).path("changes")).isEmpty();
         assertThat(send(leader, "POST", creation + "/undo", "", operator).body())
-                .contains("not-revertible");
+                .contains("cannot-undo");
     }
 
     @Test

@@ -136,7 +136,7 @@ class BackupIT {
         JsonNode preview = backups.preview(BackupClient.path(backup) + "/restore", "");
         assertThat(preview.path("checks").toString())
                 .as("seed %d: %s", seed, preview)
-                .contains("Nothing differs");
+                .contains("already has this state");
         assertLoadsWithTheClientProgram(backup, "varied");
     }
 
@@ -187,7 +187,7 @@ class BackupIT {
     private void assertRollsBack(String seq, List<String> expected, boolean byLog) throws Exception {
         String preview = backups.preview("/v1/restore", BackupClient.rollback(seq, "inverted"))
                 .toString();
-        assertThat(preview.contains("the log is enough")).as(preview).isEqualTo(byLog);
+        assertThat(preview.contains("the restore needs no backup")).as(preview).isEqualTo(byLog);
         backups.rollBack(seq, "inverted");
         assertEverywhere("inverted", expected);
         assertThat(Files.readString(cluster.leader().layout().operatorLog())).doesNotContain("warns of values");

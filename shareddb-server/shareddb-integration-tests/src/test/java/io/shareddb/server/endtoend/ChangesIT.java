@@ -143,7 +143,7 @@ class ChangesIT {
             if (!mySql) { // MySQL logs no whole rollback, and refuses to mix the two kinds of tables
                 assertThat(api().send("POST", "/v1/transactions/" + from + "/undo", "{'onConflict': 'overwrite'}")
                                 .text())
-                        .contains("it was rolled back");
+                        .contains("was fully or partly rolled back");
                 execute(
                         "BEGIN",
                         insert + "(6)",

@@ -264,7 +264,7 @@ class ClusterApiIT {
                     .path("health")
                     .path("sentence")
                     .asText()
-                    .contains(name(stopped) + " does not answer"));
+                    .contains(name(stopped) + " is unreachable"));
             for (String path : List.of(
                     "/v1/cluster",
                     "/v1/nodes",
@@ -279,12 +279,12 @@ class ClusterApiIT {
             assertThat(preview.path("allowed").asBoolean(true)).isFalse();
             Poll.until("it is in the history", LIMIT, () -> texts(
                             get(asked, "/v1/events").path("items"))
-                    .contains(name(stopped) + " does not answer"));
+                    .contains(name(stopped) + " is unreachable"));
         } finally {
             Processes.kill(operator); // its supervisor starts it again
         }
         Poll.until("it is back and knows what happened", LIMIT, () -> texts(
                         get(stopped, "/v1/events").path("items"))
-                .contains(name(stopped) + " does not answer"));
+                .contains(name(stopped) + " is unreachable"));
     }
 }

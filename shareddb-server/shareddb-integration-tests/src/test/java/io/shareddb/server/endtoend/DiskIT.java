@@ -88,7 +88,7 @@ class DiskIT {
                 statement.execute(
                         "CREATE TABLE shop.t (PRIMARY KEY (seq)) SELECT seq, RANDOM_BYTES(1000) v FROM shop.seq_1_to_10000");
                 assertThat(backups.failure(backups.api().send("POST", "/v1/backups", "")))
-                        .contains("MB left");
+                        .contains("MB free");
                 try (Stream<Path> left = Files.walk(dumps.path())) {
                     assertThat(left.filter(Files::isRegularFile)).isEmpty();
                 }
@@ -104,7 +104,7 @@ class DiskIT {
                         .isEmpty());
                 scratch.fill();
                 statement.execute("UNLOCK TABLES");
-                assertThat(backups.failure(restore)).contains("MB left", "Nothing was changed");
+                assertThat(backups.failure(restore)).contains("MB free", "Nothing was changed");
                 assertThat(Engines.column(statement, "SELECT COUNT(*) FROM shop.t"))
                         .containsExactly("0");
                 scratch.empty();
