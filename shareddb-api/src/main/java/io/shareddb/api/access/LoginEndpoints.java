@@ -8,6 +8,7 @@ import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
@@ -70,7 +71,7 @@ public final class LoginEndpoints implements EndpointGroup {
     private Response login(Request request) throws UnknownHostException {
         Caller.Login login = request.body(Caller.Login.class);
         if (login.user() == null || login.password() == null) {
-            throw new ProblemException(Problem.badRequest("the body lacks user or password"));
+            throw new ProblemException(Problem.badRequest("the request body must contain user and password"));
         }
         InetAddress client = InetAddress.getByName(request.caller().address());
         Scope scope = access.logins().checkNow(login, client);
@@ -88,9 +89,15 @@ public final class LoginEndpoints implements EndpointGroup {
         exchange.setResponseCookie(new CookieImpl(name, value)
                 .setPath("/")
                 .setHttpOnly(forServer)
-                .setSecure(exchange.isSecure())
+                .setSecure(overHttps(exchange))
                 .setSameSiteMode("Strict")
                 .setMaxAge(seconds));
+    }
+
+    /** Also true behind a proxy that terminates TLS. A forged header only restricts the sender's own cookie. */
+    private static boolean overHttps(HttpServerExchange exchange) {
+        return exchange.isSecure()
+                || "https".equalsIgnoreCase(exchange.getRequestHeaders().getFirst(Headers.X_FORWARDED_PROTO));
     }
 
     /** Here and on the other nodes that answer. */
@@ -117,7 +124,7 @@ public final class LoginEndpoints implements EndpointGroup {
         nodes.send(node, new ForwardedRequest("DELETE", PATH, which, caller, new byte[0]))
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
-                        log.info("{} does not know yet that {} has logged out: {}", node, session, failure.toString());
+                        log.info("cannot notify {} of the logout of {}: {}", node, session, FailureText.of(failure));
                     }
                 });
     }

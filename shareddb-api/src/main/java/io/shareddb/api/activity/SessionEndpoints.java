@@ -49,15 +49,15 @@ public final class SessionEndpoints implements EndpointGroup {
                                 "/v1/nodes/{node}/sessions",
                                 Scope.READ,
                                 request -> Response.json(new SessionList.Part(source.sessions(request.caller()))))
-                        .at(Place.NODE),
+                        .at(Place.INTERNAL),
                 Endpoint.of("DELETE", "/v1/nodes/{node}/sessions/{id}", Scope.READ, request -> endHere(request, false))
-                        .at(Place.NODE),
+                        .at(Place.INTERNAL),
                 Endpoint.of(
                                 "DELETE",
                                 "/v1/nodes/{node}/sessions/{id}/query",
                                 Scope.READ,
                                 request -> endHere(request, true))
-                        .at(Place.NODE));
+                        .at(Place.INTERNAL));
     }
 
     @Override
@@ -85,14 +85,14 @@ public final class SessionEndpoints implements EndpointGroup {
                 .orElseThrow(() -> new ProblemException(noSuchSession(id)));
         Preview.Builder checks = new Preview.Builder()
                 .ok((queryOnly ? "The statement of session " : "Session ") + id + " of " + session.user()
-                        + " is ended.");
+                        + " will be killed.");
         if (!queryOnly && session.transaction() != null) {
-            checks.warn("Its open transaction is rolled back.");
+            checks.warn("The session's open transaction will be rolled back.");
         }
         if (!caller.scope().includes(Scope.OPERATE) && caller.login() == null) {
-            checks.error("This token may not end sessions.");
+            checks.error("This API token is not allowed to kill sessions.");
         } else if (!caller.scope().includes(Scope.OPERATE) && !caller.name().equals(session.user())) {
-            checks.warn("It belongs to another account, so you need the privilege that KILL needs.");
+            checks.warn("The session belongs to another account, so you need the same privilege as for KILL.");
         }
         return Response.json(checks.build());
     }
@@ -130,8 +130,8 @@ public final class SessionEndpoints implements EndpointGroup {
                 .toList();
         return missing.isEmpty()
                 ? noSuchSession(id)
-                : Problem.unavailable("session " + id + " may be on a node that does not answer: "
-                        + String.join(", ", missing) + "; no other has it");
+                : Problem.unavailable("session " + id + " was not found, but it may be on an unreachable node: "
+                        + String.join(", ", missing));
     }
 
     private Response endHere(Request request, boolean queryOnly) {
@@ -143,7 +143,8 @@ public final class SessionEndpoints implements EndpointGroup {
     }
 
     private static Problem noSuchSession(long id) {
-        return new Problem(404, "no-such-session", "There is no session " + id, "it may have ended: list them again");
+        return new Problem(
+                404, "no-such-session", "Session " + id + " does not exist", "the client may have disconnected");
     }
 
     private static long id(Request request) {

@@ -46,14 +46,14 @@ public final class StatementEndpoints implements EndpointGroup {
                                 Scope.READ,
                                 request -> Response.json(
                                         new StatementList.Part(source.statements(request.caller(), range(request)))))
-                        .at(Place.NODE),
+                        .at(Place.INTERNAL),
                 Endpoint.of(
                                 "GET",
                                 "/v1/nodes/{node}/statements/slow",
                                 Scope.READ,
                                 request -> Response.json(
                                         new SlowStatementList.Part(source.slow(request.caller(), range(request)))))
-                        .at(Place.NODE));
+                        .at(Place.INTERNAL));
     }
 
     @Override

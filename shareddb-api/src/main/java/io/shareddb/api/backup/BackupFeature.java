@@ -11,6 +11,7 @@ import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
 import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.Scope;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.management.OperationEndpoints;
@@ -74,7 +75,7 @@ public final class BackupFeature implements AutoCloseable {
         endpoints = List.of(files, new RestoreEndpoints(timeline, restores, branches, operations));
         BackupScheduler scheduler = new BackupScheduler(timeline, files);
         RepeatedTask.schedule(threads, TICK, "complete a restore", restores::recover);
-        RepeatedTask.schedule(threads, TICK, "keep the schedule of backups", () -> {
+        RepeatedTask.schedule(threads, TICK, "run the backup schedule", () -> {
             branches.deleteExpired(Instant.now());
             cache.dropExpired();
             scheduler.tick(Instant.now());
@@ -86,7 +87,7 @@ public final class BackupFeature implements AutoCloseable {
             ScratchEngine.deleteLeftovers(scratch);
             directory.deleteUnfinished();
         } catch (IOException | EngineException e) {
-            log.warn("cannot delete what unfinished backups and restores have left: {}", e.toString());
+            log.warn("cannot delete the files of unfinished backups and restores: {}", FailureText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -100,7 +101,7 @@ public final class BackupFeature implements AutoCloseable {
     public SqlConnections at(String when) {
         return (caller, options) -> {
             if (!caller.scope().includes(Scope.ADMIN)) {
-                throw new ProblemException(Problem.forbidden("a query of the past needs the scope admin"));
+                throw new ProblemException(Problem.forbidden("a point-in-time query requires the scope admin"));
             }
             RestorePoint point = await(job -> timeline.at(when));
             String seq = String.valueOf(point.seq().orElse(0));
@@ -133,7 +134,7 @@ public final class BackupFeature implements AutoCloseable {
             return Job.run(host, Optional.empty(), work);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ProblemException(Problem.unavailable("this node stops"));
+            throw new ProblemException(Problem.unavailable("this node is shutting down"));
         }
     }
 

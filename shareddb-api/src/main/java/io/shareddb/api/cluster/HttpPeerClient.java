@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.endpoint.ForwardedRequest;
 import io.shareddb.api.endpoint.ForwardedResponse;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
@@ -38,7 +39,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,7 +47,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Asks the {@link ClusterServer} of other nodes. Thread-safe. */
 public final class HttpPeerClient
@@ -144,7 +143,8 @@ public final class HttpPeerClient
         try {
             request = request(address, method, path, body).timeout(limit).build();
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.failedFuture(new PeerException(Reason.FAILED, address + " is no address", e));
+            return CompletableFuture.failedFuture(
+                    new PeerException(Reason.FAILED, address + " is not a valid address", e));
         }
         return client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
                 // the request's own limit ends with the answer's head
@@ -165,7 +165,7 @@ public final class HttpPeerClient
             return ClusterJson.mapper().readValue(response.body(), type);
         } catch (IOException e) {
             throw new PeerException(
-                    Reason.FAILED, address + " answered what this version does not understand: " + e.getMessage(), e);
+                    Reason.FAILED, address + " sent a response that this version cannot parse: " + e.getMessage(), e);
         }
     }
 
@@ -177,12 +177,12 @@ public final class HttpPeerClient
         } catch (JsonProcessingException e) {
             detail = "no reason given";
         } catch (IOException e) {
-            detail = "unreadable answer";
+            detail = "unreadable response";
         }
         if (status == 409) {
             return new OperationException(detail);
         }
-        return new PeerException(Reason.FAILED, address + " answered " + status + ": " + detail);
+        return new PeerException(Reason.FAILED, address + " returned status " + status + ": " + detail);
     }
 
     private PeerException unreachable(PeerAddress address, Throwable failure) {
@@ -191,9 +191,7 @@ public final class HttpPeerClient
             return new PeerException(Reason.REFUSED, address + ": " + refusal.get(), failure);
         }
         Throwable cause = Failures.cause(failure);
-        String why = cause instanceof HttpTimeoutException || cause instanceof TimeoutException
-                ? "no answer in time"
-                : FailureText.of(cause);
+        String why = FailureText.ofRequest(address.host(), cause);
         return new PeerException(Reason.UNREACHABLE, address + ": " + why, cause);
     }
 

@@ -3,6 +3,7 @@ package io.shareddb.api.endpoint;
 import io.shareddb.api.endpoint.EndpointTable.Match;
 import io.shareddb.api.http.ClientWatch;
 import io.shareddb.api.http.ErrorHandler;
+import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.Operations;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
@@ -37,6 +38,7 @@ public final class EndpointHandler implements HttpHandler {
     private static final Duration BODY_TIME = Duration.ofSeconds(20);
 
     private final EndpointTable endpoints;
+    private final EndpointTable internal;
     private final Authenticator authenticator;
     private final NodeRequests nodes;
     private final RequestListener listener;
@@ -69,6 +71,8 @@ public final class EndpointHandler implements HttpHandler {
         this.bodies = new RequestBodies(bodyTime);
         this.listener = listener;
         this.endpoints = new EndpointTable(endpoints);
+        this.internal =
+                new EndpointTable(endpoints.stream().filter(Endpoint::internal).toList());
         this.authenticator = authenticator;
         this.nodes = nodes;
         this.otherwise = otherwise;
@@ -76,6 +80,9 @@ public final class EndpointHandler implements HttpHandler {
 
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
+        if (internal.hasPath(path(exchange))) {
+            throw new ProblemException(Problem.notFound(exchange.getRequestPath()));
+        }
         Optional<Match> found = endpoints.find(exchange.getRequestMethod().toString(), path(exchange));
         if (found.isEmpty()) {
             otherwise.handleRequest(exchange);
@@ -178,10 +185,10 @@ public final class EndpointHandler implements HttpHandler {
         throw new ProblemException(new Problem(
                 403,
                 "scope",
-                "Not allowed",
+                "Insufficient scope",
                 caller.name() + " has the scope " + caller.scope().label() + " (needed: "
                         + endpoint.scope().label() + ")",
-                "Use a token with that scope, or an account with SUPER or ALL PRIVILEGES."));
+                "Use an API token with that scope, or an account with SUPER or ALL PRIVILEGES."));
     }
 
     /** No endpoint takes a parameter twice, and ignoring one of two filters or flags would give a wrong result. */
@@ -209,11 +216,14 @@ public final class EndpointHandler implements HttpHandler {
     private Optional<NodeId> elsewhere(Match match) {
         NodeId node =
                 switch (match.endpoint().place()) {
-                    case HERE -> nodes.own();
+                    case HERE, INTERNAL -> nodes.own();
                     case LEADER ->
                         nodes.leader()
                                 .orElseThrow(() -> new ProblemException(new Problem(
-                                        503, "no-leader", "There is no leader now", "only the leader can do this")));
+                                        503,
+                                        "no-leader",
+                                        "The cluster has no leader",
+                                        "only the leader can handle this request")));
                     case NODE -> named(Request.decoded(match.parameters().getOrDefault("node", "")));
                 };
         return Optional.of(node).filter(other -> !other.equals(nodes.own()));
@@ -221,8 +231,8 @@ public final class EndpointHandler implements HttpHandler {
 
     private NodeId named(String name) {
         return nodes.named(name)
-                .orElseThrow(() -> new ProblemException(
-                        new Problem(404, "no-such-node", "There is no node " + name, "no member has this id or name")));
+                .orElseThrow(() -> new ProblemException(new Problem(
+                        404, "no-such-node", "Node " + name + " does not exist", "no member has this id or name")));
     }
 
     private Response forward(
@@ -245,7 +255,7 @@ public final class EndpointHandler implements HttpHandler {
                 .orElseThrow(() -> new ProblemException(Problem.notFound(request.path())));
         if (match.endpoint().place() == Place.LEADER
                 && nodes.leader().filter(nodes.own()::equals).isEmpty()) {
-            throw new ProblemException(Problem.unavailable("another node leads now: try again"));
+            throw new ProblemException(Problem.unavailable("the leader has changed; retry the request"));
         }
         check(match.endpoint(), request.caller());
         Response response = match.endpoint()
@@ -258,7 +268,7 @@ public final class EndpointHandler implements HttpHandler {
         if (response instanceof Response.Whole whole) {
             return new ForwardedResponse(whole.status(), whole.mediaType(), whole.body(), whole.headers());
         }
-        throw new IllegalStateException(request.path() + " cannot be passed on");
+        throw new IllegalStateException(request.path() + " cannot be forwarded");
     }
 
     private static Map<String, String> query(HttpServerExchange exchange) {
@@ -322,7 +332,7 @@ public final class EndpointHandler implements HttpHandler {
             if (!exchange.isResponseStarted()) {
                 throw e;
             }
-            log.info("{} broke off: {}", exchange.getRequestPath(), e.toString());
+            log.info("the response to {} was aborted: {}", exchange.getRequestPath(), FailureText.of(e));
             exchange.getConnection().close();
         }
     }

@@ -26,7 +26,7 @@ public final class EndpointTable {
             Endpoint other = byPath.computeIfAbsent(endpoint.path(), path -> new HashMap<>())
                     .put(endpoint.method(), endpoint);
             if (other != null) {
-                throw new IllegalArgumentException(endpoint.method() + " " + endpoint.path() + " is there twice");
+                throw new IllegalArgumentException(endpoint.method() + " " + endpoint.path() + " is registered twice");
             }
         }
         byPath.forEach(paths::add);
@@ -47,5 +47,10 @@ public final class EndpointTable {
             throw new ProblemException(Problem.methodNotAllowed(method, path));
         }
         return Optional.of(new Match(endpoint, found.getParameters()));
+    }
+
+    /** Whether any endpoint matches {@code path}, with any method. */
+    boolean hasPath(String path) {
+        return paths.match(path) != null;
     }
 }

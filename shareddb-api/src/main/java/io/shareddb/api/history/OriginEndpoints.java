@@ -56,9 +56,9 @@ public final class OriginEndpoints implements EndpointGroup {
     public List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.of("GET", "/v1/nodes/{node}/origins", Scope.ADMIN, this::origins)
-                        .at(Place.NODE),
+                        .at(Place.INTERNAL),
                 Endpoint.of("GET", "/v1/nodes/{node}/commits", Scope.ADMIN, this::commits)
-                        .at(Place.NODE));
+                        .at(Place.INTERNAL));
     }
 
     @Override

@@ -2,8 +2,9 @@ paths:
   /status:
     get:
       deprecated: true
-      summary: As the original answered; use /v1/cluster
-      operationId: originalStatus
+      summary: Get the cluster status; replaced by GET /v1/cluster
+      operationId: fluxStatus
+      x-scope: read
       responses:
         "200":
           description: The cluster
@@ -17,76 +18,86 @@ paths:
                   sequenceNumber: {type: integer}
                   masterIP: {type: string}
                   taskStatus: {type: integer}
-                  clusterStatus: {type: array, items: {$ref: "#/components/schemas/OriginalNode"}}
+                  clusterStatus: {type: array, items: {$ref: "#/components/schemas/FluxNode"}}
   /nodelist:
     get:
       deprecated: true
-      summary: As the original answered; use /v1/cluster
-      operationId: originalNodes
+      summary: List the nodes; replaced by GET /v1/nodes
+      operationId: fluxNodes
+      x-scope: read
       responses:
-        "200": {description: All nodes, content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/OriginalNode"}}}}}
+        "200": {description: All nodes, content: {application/json: {schema: {type: array, items: {$ref: "#/components/schemas/FluxNode"}}}}}
   /getLogDateRange:
     get:
       deprecated: true
-      summary: From when to when this node's log reaches
-      operationId: originalLogDates
+      summary: Get the time range of this node's transaction history
+      operationId: fluxLogDates
+      x-scope: read
       responses:
-        "200": {description: Milliseconds since 1970; empty if the log holds nothing, content: {application/json: {schema: {type: object, properties: {min_timestamp: {type: integer}, max_timestamp: {type: integer}}}}}}
+        "200": {description: "Milliseconds since 1970, or an empty object if the history is empty", content: {application/json: {schema: {type: object, properties: {min_timestamp: {type: integer}, max_timestamp: {type: integer}}}}}}
   /getLogsByTime:
     get:
       deprecated: true
-      summary: Transactions of this node's log
-      operationId: originalLog
+      summary: List transactions; replaced by GET /v1/transactions
+      operationId: fluxLog
+      x-scope: read
       parameters:
         - {name: starttime, in: query, required: true, description: Milliseconds since 1970., schema: {type: integer}}
         - {name: length, in: query, required: true, description: Milliseconds., schema: {type: integer}}
       responses:
         "200":
-          description: "10,000 at most. What they did is told by kinds of statements and tables: the log holds rows."
+          description: >-
+            At most 10,000 transactions. The history stores rows, so "query" contains only statement types and table
+            names.
           content: {application/json: {schema: {type: array, items: {type: object, required: [seq, query, timestamp], properties: {seq: {type: integer}, query: {type: string}, timestamp: {type: integer}}}}}}
   /isloggedin:
     get:
       deprecated: true
-      summary: Whether the caller has logged in; use GET /v1/login
-      operationId: originalIsLoggedIn
+      summary: Check whether the caller is logged in; replaced by GET /v1/login
+      operationId: fluxIsLoggedIn
+      x-scope: read
       responses:
         "200": {description: "OK", content: {text/plain: {schema: {type: string}}}}
   /logout:
     get:
       deprecated: true
-      summary: Log out; use DELETE /v1/login
-      operationId: originalLogout
+      summary: Log out; replaced by DELETE /v1/login
+      operationId: fluxLogout
+      x-scope: none
       security: []
       responses:
         "204": {description: Done}
   /secret/{key}:
     get:
       deprecated: true
-      summary: The value of a secret; use /v1/secrets/{name}
-      operationId: originalReadSecret
-      parameters: [{$ref: "#/components/parameters/originalKey"}]
+      summary: Read a secret; replaced by GET /v1/secrets/{name}
+      operationId: fluxReadSecret
+      x-scope: none
+      parameters: [{$ref: "#/components/parameters/FluxSecretName"}]
       responses:
         "200": {description: The value, content: {text/plain: {schema: {type: string}}}}
     post:
       deprecated: true
-      summary: Store a secret; use PUT /v1/secrets/{name}
-      operationId: originalWriteSecret
-      parameters: [{$ref: "#/components/parameters/originalKey"}]
+      summary: Store a secret; replaced by PUT /v1/secrets/{name}
+      operationId: fluxWriteSecret
+      x-scope: admin
+      parameters: [{$ref: "#/components/parameters/FluxSecretName"}]
       requestBody: {content: {application/json: {schema: {type: object, required: [value], properties: {value: {type: string}}}}}}
       responses:
-        "200": {description: Its version, content: {application/json: {schema: {type: object}}}}
+        "200": {description: The secret's new version, content: {application/json: {schema: {type: object}}}}
     delete:
       deprecated: true
-      summary: Delete a secret; use DELETE /v1/secrets/{name}
-      operationId: originalDeleteSecret
-      parameters: [{$ref: "#/components/parameters/originalKey"}]
+      summary: Delete a secret; replaced by DELETE /v1/secrets/{name}
+      operationId: fluxDeleteSecret
+      x-scope: admin
+      parameters: [{$ref: "#/components/parameters/FluxSecretName"}]
       responses:
-        "204": {description: It is deleted}
+        "204": {description: The secret was deleted}
 components:
   parameters:
-    originalKey: {name: key, in: path, required: true, schema: {type: string}}
+    FluxSecretName: {name: key, in: path, required: true, schema: {type: string}}
   schemas:
-    OriginalNode:
+    FluxNode:
       type: object
       required: [ip, active, seqNo, staticIp, osUptime, masterIP]
       properties:

@@ -1,11 +1,12 @@
 paths:
   /v1/secrets:
     get:
-      summary: Secrets, without their values
+      summary: List secrets without their values
       operationId: listSecrets
+      x-scope: admin
       responses:
         "200":
-          description: By name
+          description: The secrets, sorted by name
           content:
             application/json:
               schema:
@@ -15,11 +16,13 @@ paths:
   /v1/secrets/{name}:
     get:
       summary: Read a secret
-      description: For administrators, tokens with the scope secrets, and, with SECRETS_BY_ADDRESS, clients in ALLOWED_CLIENTS.
+      description: >-
+        Requires the scope secrets or admin. If SECRETS_BY_ADDRESS is set, clients in ALLOWED_CLIENTS need no login.
       operationId: readSecret
+      x-scope: none
       parameters:
         - {$ref: "#/components/parameters/SecretName"}
-        - {name: version, in: query, schema: {type: integer, minimum: 1}, description: "Default: the newest."}
+        - {name: version, in: query, schema: {type: integer, minimum: 1}, description: Defaults to the latest version.}
       responses:
         "200":
           description: The secret
@@ -38,6 +41,7 @@ paths:
       summary: Store a new version of a secret
       description: The last ten versions are kept.
       operationId: storeSecret
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/SecretName"}, {$ref: "#/components/parameters/DryRun"}, {$ref: "#/components/parameters/IdempotencyKey"}]
       requestBody:
         required: true
@@ -46,7 +50,7 @@ paths:
             schema: {type: object, required: [value], properties: {value: {type: string, maxLength: 65536}}}
       responses:
         "200":
-          description: Stored; for a dry run, what would happen
+          description: The new version, or the preview for a dry run
           content:
             application/json:
               schema:
@@ -56,6 +60,7 @@ paths:
     delete:
       summary: Delete a secret with all its versions
       operationId: deleteSecret
+      x-scope: admin
       parameters: [{$ref: "#/components/parameters/SecretName"}, {$ref: "#/components/parameters/DryRun"}]
       responses:
         "200": {$ref: "#/components/responses/Previewed"}
