@@ -302,7 +302,7 @@ def run(home, options, engine, leader, donor, processes):
         same = checksums(leader) == checksums(3)
         report.append("checksums of all tables are the same" if same else "CHECKSUMS DIFFER")
     command = pathlib.Path(f"/proc/{receiver_engine}/cmdline").read_bytes().decode().split("\0")[:-1]
-    removed = subprocess.run([HOME / "shareddb", "remove", "--url", f"http://127.0.0.1:{UI}", "node3"], capture_output=True, text=True)
+    removed = subprocess.run([HOME / "shareddb", "node", "remove", "--yes", "--url", f"http://127.0.0.1:{UI}", "node3"], capture_output=True, text=True)
     if removed.returncode != 0:
         say(removed.stdout + removed.stderr)
     receiver.terminate()

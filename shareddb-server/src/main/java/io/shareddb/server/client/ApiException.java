@@ -32,7 +32,8 @@ public final class ApiException extends RuntimeException {
         return new ApiException(
                 status,
                 problem.path("code").asText(),
-                (message.isEmpty() ? "HTTP " + status : message) + (remedy.isEmpty() ? "" : " (" + remedy + ")"));
+                (message.isEmpty() ? "HTTP " + status : message)
+                        + (remedy.isEmpty() ? "" : (message.endsWith(".") ? " " : ". ") + remedy));
     }
 
     /** The HTTP status. */
@@ -40,7 +41,7 @@ public final class ApiException extends RuntimeException {
         return status;
     }
 
-    /** What programs can rely on, for example {@code no-such-node}; empty if the answer has none. */
+    /** Returns the stable error code, such as {@code no-such-node}, or an empty string. */
     public String code() {
         return code;
     }

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is asked of the cluster.
+ * A request to the API.
  *
  * @param method of HTTP
  * @param path with its query, for example {@code /v1/nodes/node2/drain?dryRun=true}

@@ -48,7 +48,7 @@ public final class EventStream {
          * Something happened.
          *
          * @param name {@code event}, {@code operation} or {@code status}
-         * @return whether to go on
+         * @return whether to continue
          */
         boolean event(String name, JsonNode data);
 
@@ -60,14 +60,14 @@ public final class EventStream {
     public void follow(Listener listener) throws InterruptedException {
         boolean connected = false;
         while (true) {
-            String reason = "the node ended the stream";
+            String reason = "the node closed the stream";
             try (InputStream body = client.stream(request())) {
                 connected = true;
                 if (!read(body, listener)) {
                     return;
                 }
             } catch (IOException e) {
-                reason = "the node fell silent";
+                reason = "the stream timed out";
             } catch (UnreachableException | ApiException e) {
                 if (!connected || (e instanceof ApiException answer && isFinal(answer))) {
                     throw e;

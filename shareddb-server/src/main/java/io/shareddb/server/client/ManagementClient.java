@@ -15,7 +15,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -24,10 +23,8 @@ import java.util.StringJoiner;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
-/**
- * Asks a cluster through any of its nodes: the next one when one does not answer. A change is sent once only, as soon
- * as a node may have got it. Thread-safe.
- */
+/** Calls the API of a cluster, and tries the next node if one is unreachable. The client never repeats a change that
+ * a node may have received. Thread-safe. */
 public final class ManagementClient {
     private static final Duration CONNECT = Duration.ofSeconds(3);
 
@@ -41,10 +38,10 @@ public final class ManagementClient {
     private volatile int current; // of nodes; the one that answered last
 
     /**
-     * Connects when it is asked.
+     * Creates a client, which connects at the first request.
      *
      * @param nodes at least one; tried in this order
-     * @param tls whom to trust; empty for what Java trusts
+     * @param tls the trusted certificates; empty for the trust store of the JVM
      */
     public ManagementClient(List<NodeAddress> nodes, Optional<SSLContext> tls) {
         this.nodes = List.copyOf(nodes);
@@ -69,7 +66,7 @@ public final class ManagementClient {
             return JSON.readTree(answer.body());
         } catch (JsonProcessingException e) {
             throw new UnreachableException(
-                    nodes.get(current) + " answers, but not as a node of Shared DB does (expected: its ADMIN_PORT)",
+                    nodes.get(current) + " did not respond with JSON (expected: the ADMIN_PORT of a Shared DB node)",
                     true);
         }
     }
@@ -93,7 +90,7 @@ public final class ManagementClient {
 
     private <T> HttpResponse<T> send(ApiRequest request, HttpResponse.BodyHandler<T> handler)
             throws InterruptedException {
-        StringJoiner problems = new StringJoiner("; ");
+        StringJoiner problems = new StringJoiner(System.lineSeparator());
         int first = current;
         for (int tried = 0; tried < nodes.size(); tried++) {
             int index = (first + tried) % nodes.size();
@@ -103,9 +100,9 @@ public final class ManagementClient {
                 current = index;
                 return answer;
             } catch (IOException e) {
-                problems.add(describe(node, request, e));
+                problems.add(ConnectionErrors.describe(node, request, e));
                 if (!request.repeatable() && mayHaveArrived(e)) {
-                    throw new UnreachableException(problems + "; it may still happen", true);
+                    throw new UnreachableException(problems + " The change may still take effect.", true);
                 }
             }
         }
@@ -138,16 +135,7 @@ public final class ManagementClient {
                     .method(request.method(), BodyPublishers.ofByteArray(JSON.writeValueAsBytes(request.body())))
                     .build();
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(request.path() + ": the body is no JSON", e);
+            throw new IllegalArgumentException(request.path() + ": cannot write the body as JSON", e);
         }
-    }
-
-    private static String describe(NodeAddress node, ApiRequest request, IOException failure) {
-        if (failure instanceof SSLException) {
-            return node + " has no certificate that is trusted here: " + failure.getMessage();
-        }
-        return failure instanceof HttpTimeoutException && !(failure instanceof HttpConnectTimeoutException)
-                ? node + " has not answered for " + request.limit().toSeconds() + " s"
-                : node + " does not answer";
     }
 }

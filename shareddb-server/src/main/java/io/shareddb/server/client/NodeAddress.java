@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Where a node answers, and what proves to it who asks.
+ * The URL of a node, and the credentials for it.
  *
  * @param url without a slash at the end
  * @param authorization value of that header; empty for none; never logged
@@ -16,9 +16,9 @@ public record NodeAddress(String url, String authorization) {
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "localhost", "[::1]");
 
     /**
-     * Checks it.
+     * Validates the URL.
      *
-     * @throws IllegalArgumentException if {@code url} is none, or would carry a secret in plain text
+     * @throws IllegalArgumentException if {@code url} is invalid, or would carry a secret in plain text
      */
     public NodeAddress {
         URI parsed = parse(url);
@@ -28,7 +28,8 @@ public record NodeAddress(String url, String authorization) {
         }
         if (!authorization.isEmpty() && scheme.equals("http") && !LOOPBACK.contains(parsed.getHost())) {
             throw new IllegalArgumentException(
-                    url + " (expected: https, because a password or token is sent there; or a tunnel to 127.0.0.1)");
+                    url + " (expected: an https URL or a tunnel to 127.0.0.1, because plain HTTP would expose the"
+                            + " password or API token)");
         }
         url = url.replaceAll("/+$", "");
     }

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 public record Profile(Map<String, String> values) {
     private static final Set<String> KEYS = new TreeSet<>(Set.of("url", "ca", "token", "user", "password"));
 
-    /** Says nothing. */
+    /** The empty profile. */
     public static final Profile NONE = new Profile(Map.of());
 
     public Profile {
@@ -47,7 +47,7 @@ public record Profile(Map<String, String> values) {
         }
         if ((values.containsKey("token") || values.containsKey("password")) && othersMayRead(file)) {
             throw new IllegalArgumentException(
-                    file + " can be read by other users (expected: by its owner alone, chmod 600)");
+                    file + " contains credentials, but other users can read it. Run chmod 600 on the file.");
         }
         return new Profile(values);
     }

@@ -19,10 +19,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * Trusts the certificates of a PEM file: authorities for the host names that they vouch for, a node's own certificate
- * under every name, because nodes that made theirs do not know what they are called elsewhere. Immutable.
- */
+/** Trusts the certificates of a PEM file. A certificate authority is trusted for the host names that it certifies. A
+ * node's own certificate is trusted under every name, because a node cannot know all of its names. Immutable. */
 public final class TrustedCertificates extends X509ExtendedTrustManager {
     private final Collection<? extends Certificate> known;
     private final X509ExtendedTrustManager authorities;
@@ -57,7 +55,7 @@ public final class TrustedCertificates extends X509ExtendedTrustManager {
             context.init(null, new TrustManager[] {new TrustedCertificates(known, authorities)}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IOException(file + " holds no certificates (expected: PEM)", e);
+            throw new IOException(file + " contains no certificate (expected: a PEM file)", e);
         }
     }
 
@@ -82,17 +80,17 @@ public final class TrustedCertificates extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        throw new CertificateException("a client has no clients");
+        throw new CertificateException("this trust manager verifies only servers");
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        throw new CertificateException("a client has no clients");
+        throw new CertificateException("this trust manager verifies only servers");
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        throw new CertificateException("a client has no clients");
+        throw new CertificateException("this trust manager verifies only servers");
     }
 
     @Override

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> common) {
     static final String HOST = "127.0.0.1";
 
-    /** What differs from node to node, or is given in another way. */
+    /** The settings that differ between nodes, or that {@code up} sets itself. */
     private static final Set<Setting> OWN = EnumSet.of(
             Setting.NODE_NAME,
             Setting.DATA_DIR,
@@ -83,7 +83,7 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
                 .toList();
     }
 
-    /** What differs from the defaults for {@code node}. */
+    /** Returns the settings of {@code node} that differ from the defaults. */
     Map<Setting, String> settings(NodePlan node, String password) {
         Map<Setting, String> settings = new EnumMap<>(Setting.class);
         settings.put(Setting.NODE_NAME, node.name());

@@ -1,9 +1,12 @@
 package io.shareddb.server.launcher;
 
 import io.shareddb.server.config.ConfigException;
+import io.shareddb.server.launcher.management.CommandGroup;
 import io.shareddb.server.launcher.management.ManagementCommands;
 import io.shareddb.server.launcher.terminal.CommandException;
 import io.shareddb.server.launcher.terminal.ExitCodes;
+import io.shareddb.server.launcher.terminal.IoErrors;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.util.List;
@@ -12,8 +15,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Where the process begins and ends. */
+/** The entry point of the {@code shareddb} program. */
 public final class Main {
     private Main() {}
 
@@ -21,43 +26,85 @@ public final class Main {
     public static void main(String[] arguments) {
         // Unlike picocli's own writer, this one reports a closed pipe.
         PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
-        // Reading the annotations of all commands takes a tenth of a node's start.
+        // Reading the annotations of all commands would take a tenth of a node's start-up time.
         boolean node = arguments.length > 0 && arguments[0].equals("server");
         System.exit(
                 (node ? commandLine(unused -> {}) : commandLine()).setOut(out).execute(arguments));
     }
 
     static CommandLine commandLine() {
-        return commandLine(ManagementCommands::addTo);
+        return commandLine(Main::addManagementCommands);
     }
 
     private static CommandLine commandLine(Consumer<CommandLine> moreCommands) {
         CommandLine commandLine = new CommandLine(new SharedDbCommand());
-        for (String node : List.of("server", "recover")) {
-            CommandLine command =
-                    Objects.requireNonNull(commandLine.getSubcommands().get(node), "declared in SharedDbCommand");
-            SettingOptions.addTo(command.getCommandSpec());
-        }
+        SettingOptions.addTo(Objects.requireNonNull(commandLine.getSubcommands().get("server"))
+                .getCommandSpec());
         moreCommands.accept(commandLine);
+        HelpLayout.apply(commandLine);
         commandLine.setExpandAtFiles(false); // values of parameters may begin with @
+        commandLine.setParameterExceptionHandler((exception, arguments) -> reportUsage(exception));
         commandLine.setExecutionExceptionHandler((exception, command, parsed) -> report(exception, command.getErr()));
         return commandLine;
     }
 
+    private static void addManagementCommands(CommandLine shareddb) {
+        CommandLine recover = new CommandLine(new RecoverCommand());
+        SettingOptions.addUnlistedTo(recover.getCommandSpec());
+        ManagementCommands.addTo(shareddb, recover);
+        shareddb.addSubcommand(
+                CommandGroup.of("account", "Reset the password of a database account.", new ResetPasswordCommand()));
+    }
+
+    private static int reportUsage(ParameterException exception) {
+        CommandLine command = exception.getCommandLine();
+        PrintWriter err = command.getErr();
+        if (exception instanceof UnmatchedArgumentException unmatched
+                && !unmatched.isUnknownOption()
+                && !unmatched.getUnmatched().isEmpty()
+                && !command.getSubcommands().isEmpty()) {
+            String word = unmatched.getUnmatched().get(0);
+            printError(err, "Unknown command: '" + word + "'");
+            List<String> withNoun = command.getSubcommands().values().stream()
+                    .flatMap(noun -> noun.getSubcommands().values().stream())
+                    .filter(verb -> verb.getCommandName().equals(word))
+                    .map(verb -> verb.getCommandSpec().qualifiedName())
+                    .toList();
+            if (withNoun.isEmpty()) {
+                unmatched.printSuggestions(err);
+            } else {
+                err.println("Did you mean: " + String.join(" or ", withNoun) + "?");
+            }
+        } else {
+            // Picocli appends the Java exception to the message about a value that it cannot convert.
+            printError(err, String.valueOf(exception.getMessage()).replaceFirst(" \\(java\\..*", ""));
+            UnmatchedArgumentException.printSuggestions(exception, err);
+        }
+        err.println("Run '" + command.getCommandSpec().qualifiedName() + " --help' for usage.");
+        return ExitCodes.USAGE;
+    }
+
     private static int report(Exception exception, PrintWriter err) {
-        Ansi ansi = Ansi.AUTO;
         if (exception instanceof ConfigException config) {
             int count = config.problems().size();
-            err.println(ansi.string("@|bold,red error:|@ ")
-                    + String.format(Locale.ROOT, "%d problem%s in the settings", count, count == 1 ? "" : "s"));
+            printError(err, String.format(Locale.ROOT, "%d problem%s in the settings", count, count == 1 ? "" : "s"));
             config.problems().forEach(problem -> err.println("  " + problem));
             return ExitCodes.USAGE;
         }
-        if (exception instanceof CommandException launch) {
-            err.println(ansi.string("@|bold,red error:|@ ") + launch.getMessage());
-            return launch.exitCode();
+        if (exception instanceof CommandException failure) {
+            printError(err, String.valueOf(failure.getMessage()));
+            return failure.exitCode();
         }
+        if (exception instanceof IOException failure) {
+            printError(err, IoErrors.describe(failure));
+            return ExitCodes.FAILED;
+        }
+        printError(err, "an internal error occurred. Include the following trace in a bug report.");
         exception.printStackTrace(err);
         return ExitCodes.FAILED;
+    }
+
+    private static void printError(PrintWriter err, String message) {
+        err.println(Ansi.AUTO.string("@|bold,red error:|@ ") + message);
     }
 }

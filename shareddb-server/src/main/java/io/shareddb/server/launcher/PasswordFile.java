@@ -38,8 +38,8 @@ final class PasswordFile {
             if (!given.isEmpty() && !given.equals(kept)) {
                 throw new CommandException(
                         ExitCodes.USAGE,
-                        "--password: differs from the one in " + file
-                                + " (expected: the password that this cluster was made with, or none)");
+                        "--password: differs from the password in " + file
+                                + " (expected: the initial password of this cluster, or no --password)");
             }
             return new Password(kept, false);
         }

@@ -4,6 +4,7 @@ import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.server.launcher.ClusterPlan.NodePlan;
 import io.shareddb.server.launcher.terminal.CommandException;
 import io.shareddb.server.launcher.terminal.ExitCodes;
+import io.shareddb.server.launcher.terminal.IoErrors;
 import io.shareddb.server.layout.PidFile;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Looks for what would make a start fail, before anything is started. Stateless. */
+/** Finds problems that would make {@code up} fail, before it starts any node. */
 final class Preflight {
     private Preflight() {}
 
@@ -29,7 +30,7 @@ final class Preflight {
         } catch (IOException e) {
             throw new CommandException(
                     ExitCodes.CANNOT_START,
-                    "--dir: " + directory + " (expected: a directory that can be written; " + e + ")");
+                    "--dir: " + directory + " (expected: a writable directory; " + IoErrors.describe(e) + ")");
         }
     }
 
@@ -73,7 +74,7 @@ final class Preflight {
         String name = option + ": " + port + " for " + node;
         String other = used.putIfAbsent(port, name);
         if (other != null) {
-            problems.add(name + " is taken by " + other + " (expected: ports that do not overlap)");
+            problems.add(name + " conflicts with " + other + " (expected: ports that do not overlap)");
         } else if (port < 1 || port > 65_535) {
             problems.add(name + " (expected: 1 to 65535)");
         } else if (!free(port)) {

@@ -11,6 +11,7 @@ import io.shareddb.server.config.NodeConfig;
 import io.shareddb.server.config.Setting;
 import io.shareddb.server.launcher.terminal.CommandException;
 import io.shareddb.server.launcher.terminal.ExitCodes;
+import io.shareddb.server.launcher.terminal.IoErrors;
 import io.shareddb.server.launcher.terminal.Terminal;
 import io.shareddb.server.layout.DirectoryInUseException;
 import io.shareddb.server.layout.NodeLayout;
@@ -36,39 +37,34 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code shareddb recover}. */
+/** {@code shareddb cluster recover}. */
 @Command(
         name = "recover",
-        mixinStandardHelpOptions = true,
         description = {
-            "Lets a cluster go on that lost more than half of its voters for good.",
-            "Run it where a surviving node was stopped, with that node's settings: it asks the other nodes, shows what is there, what would be done and what may be lost, and changes",
-            "nothing without --yes. Of a directory that up made, the password that up keeps is taken.",
-            "Afterwards the survivor is a cluster of its own, which other nodes join with empty directories. Lost nodes that come",
-            "back are refused. See docs/operations.md."
+            "Recover a cluster that has permanently lost its quorum.",
+            "Stop a surviving node, and run this command on its machine with the same settings. The"
+                    + " command accepts the options, variables and CONFIG_FILE of 'shareddb server'. For a"
+                    + " directory of 'shareddb up', it finds the password and the cluster secret itself.",
+            "The command contacts the other nodes, and shows its plan and the transactions that may"
+                    + " be lost. It changes nothing without --yes.",
+            "After the recovery, the survivors form a new cluster, which refuses the lost nodes."
+                    + " Other nodes join with empty data directories. See" + " docs/how-to/recover-from-quorum-loss.md."
         },
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "0:done, or shown",
-            "2:wrong options or settings",
-            "3:a directory cannot be read or changed",
-            "7:it must not be done, nothing was changed"
-        })
+        exitCodeList = {ExitCodes.Help.OK, ExitCodes.Help.USAGE, ExitCodes.Help.CANNOT_START, ExitCodes.Help.REFUSED})
 final class RecoverCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "DIRECTORY",
-            description = "DATA_DIR of each surviving voter that is on this machine. Default: the setting.")
+            description = "The data directory of each surviving voter on this machine. Default: DATA_DIR.")
     private List<Path> directories = List.of();
 
-    @Option(names = "--yes", description = "Do it.")
+    @Option(names = "--yes", description = "Carry out the recovery.")
     private boolean yes;
 
     @Option(
             names = "--without-asking",
-            description =
-                    "With --yes: do it although other nodes could not be asked whether they live. Where a majority of them"
-                            + " does, there are two clusters afterwards.")
+            description = "With --yes, recover even if the command cannot check whether the other nodes are"
+                    + " running. If a majority of them is running, two separate clusters result.")
     private boolean withoutAsking;
 
     @Spec
@@ -104,9 +100,9 @@ final class RecoverCommand implements Callable<Integer> {
             throw new CommandException(ExitCodes.REFUSED, String.valueOf(e.getMessage()));
         } catch (DirectoryInUseException e) {
             throw new CommandException(
-                    ExitCodes.REFUSED, e.getMessage() + ": stop that node first; nothing was changed");
+                    ExitCodes.REFUSED, e.getMessage() + ". Stop that node first. Nothing was changed.");
         } catch (IOException e) {
-            throw new CommandException(ExitCodes.CANNOT_START, String.valueOf(e.getMessage()));
+            throw new CommandException(ExitCodes.CANNOT_START, IoErrors.describe(e));
         }
     }
 
@@ -119,19 +115,21 @@ final class RecoverCommand implements Callable<Integer> {
         Recovery recovery = Recovery.of(
                 survivors, remaining.aliveVoters(), UUID.randomUUID().toString(), now);
         if (recovery.resumes()) {
-            terminal.print("The recovery of " + recovery.plan().at() + " was not finished: it is now.");
+            terminal.print(
+                    "Resuming the unfinished recovery of " + recovery.plan().at() + ".");
         } else {
             remaining.checkNoneKnowsMore(recovery.chosen());
             terminal.print(report.proposed(recovery));
             Optional<String> unclear = withoutAsking ? Optional.empty() : remaining.unclear();
             if (!yes) {
-                terminal.print(System.lineSeparator() + "Nothing was changed. To do it: the same command with --yes"
-                        + unclear.map(why -> ", which is refused as long as " + why)
-                                .orElse(""));
+                terminal.print(
+                        System.lineSeparator() + "Nothing was changed. To recover, repeat the command with --yes."
+                                + unclear.map(why -> " The command refuses --yes while " + why)
+                                        .orElse(""));
                 return ExitCodes.OK;
             }
             unclear.ifPresent(why -> {
-                throw new RecoveryException(why + "; nothing was changed");
+                throw new RecoveryException(why + " Nothing was changed.");
             });
         }
         recovery.apply();
@@ -140,7 +138,7 @@ final class RecoverCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    /** The survivors' directories, taken as by running nodes. */
+    /** Locks the directories of the survivors, as a running node does. */
     private static final class Held implements AutoCloseable {
         private final Deque<Closeable> open = new ArrayDeque<>();
         private final List<Survivor> survivors = new ArrayList<>();
@@ -148,7 +146,8 @@ final class RecoverCommand implements Callable<Integer> {
         void open(Path place) throws IOException {
             NodeLayout layout = new NodeLayout(place.toAbsolutePath().normalize());
             if (!Files.isDirectory(layout.log())) {
-                throw new RecoveryException(place + " is not the directory of a node: it has no " + layout.log());
+                throw new RecoveryException(
+                        place + " is not the data directory of a node, because it lacks " + layout.log());
             }
             open.push(PidFile.take(layout.operatorPid())::close);
             Survivor survivor = Survivor.open(

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What {@code recover} tells people. One thread. */
+/** Formats the output of {@code cluster recover}. Not thread-safe. */
 final class RecoveryReport {
     private static final String END = System.lineSeparator();
 
@@ -24,9 +24,9 @@ final class RecoveryReport {
         this.remaining = remaining;
     }
 
-    /** Who is there and who is not. */
+    /** Returns a table of all members and their states. */
     String found() {
-        TextTable table = new TextTable("NODE", "ID", "VOTES", "LAST ENTRY", "SEQ", "COMMITTED", "APPLIED", "FOUND");
+        TextTable table = new TextTable("NODE", "ID", "VOTER", "LAST ENTRY", "SEQ", "COMMITTED", "APPLIED", "STATE");
         Map<NodeId, Member> known = new TreeMap<>();
         for (Survivor survivor : survivors) {
             survivor.known().forEach(member -> known.put(member.id(), member));
@@ -38,7 +38,7 @@ final class RecoveryReport {
                     survivor.last().index() + " of term " + survivor.last().term(),
                     String.valueOf(survivor.seq()),
                     ">= " + survivor.committedSeq(),
-                    "when it starts",
+                    "at next start",
                     "stopped, in " + survivor.place());
         }
         Members members = survivors.get(0).members();
@@ -53,14 +53,14 @@ final class RecoveryReport {
                     status == null ? "-" : String.valueOf(status.committedSeq()),
                     status == null ? "-" : String.valueOf(status.appliedSeq()),
                     status == null
-                            ? (answer.unclear() ? "may live: " : "does not answer: ") + answer.problem()
-                            : "answers: " + status.state() + " " + status.reason());
+                            ? (answer.unclear() ? "unknown: " : "unreachable: ") + answer.problem()
+                            : "running: " + status.state() + " " + status.reason());
         });
         String cluster = survivors.get(0).membership().clusterName() + " ("
                 + survivors.get(0).membership().clusterId() + ")";
         String asked = remaining.notAsked().isEmpty()
                 ? ""
-                : END + "The other nodes were not asked whether they live: " + remaining.notAsked();
+                : END + "The other nodes were not contacted: " + remaining.notAsked();
         return "Cluster " + cluster + END + END + table.render() + asked;
     }
 
@@ -69,51 +69,49 @@ final class RecoveryReport {
         return member == null ? "?" : member.name();
     }
 
-    /** What would be done, and what may be lost. */
+    /** Describes the plan and the possible data loss. */
     String proposed(Recovery recovery) {
         Survivor chosen = recovery.chosen();
         int voters = chosen.members().voters().size();
         List<String> lines = new ArrayList<>();
         lines.add("");
-        lines.add("Chosen: " + chosen.id() + ", "
-                + (survivors.size() == 1 ? "the survivor that was named" : "whose log is the most advanced")
-                + ". It goes on with everything in its log, up to transaction " + chosen.seq() + ".");
+        lines.add("Chosen: " + chosen.id() + (survivors.size() == 1 ? "" : ", which has the most recent Raft log")
+                + ". The cluster continues from its transaction " + chosen.seq() + ".");
         long doubtful = chosen.seq() - chosen.committedSeq();
         if (doubtful > 0) {
-            lines.add("Kept:   of these, the last " + doubtful + " at most (" + (chosen.committedSeq() + 1) + " to "
-                    + chosen.seq() + ") are not known to be committed. Whoever wrote them was told so, or was told");
-            lines.add("        that the outcome is unknown, or nothing. They count as committed from now on.");
+            lines.add("Kept:   Transactions " + (chosen.committedSeq() + 1) + " to " + chosen.seq()
+                    + " are not known to be committed. The recovery commits them,");
+            lines.add("        although their clients may not have received a confirmation.");
         } else if (doubtful < 0) {
-            lines.add("LOST:   transactions " + (chosen.seq() + 1) + " to " + chosen.committedSeq()
-                    + " were committed, and are not in its log any more (did its machine lose power?).");
+            lines.add("LOST:   Transactions " + (chosen.seq() + 1) + " to " + chosen.committedSeq()
+                    + " were committed, but are missing from this Raft log, possibly after a power failure.");
         } else {
-            lines.add("Kept:   all of these are known to be committed.");
+            lines.add("Kept:   All transactions in this Raft log are known to be committed.");
         }
-        lines.add("Lost:   what the lost nodes committed without it, if anything: " + (voters / 2 + 1) + " of the "
-                + voters + " voters were enough to acknowledge a transaction, and only");
-        lines.add(
-                "        they know. Nobody can tell how many there are; compare with what your applications remember.");
-        lines.add("Voters: " + recovery.plan().voters() + " from now on, in a cluster of a new id.");
-        lines.add("Gone:   " + recovery.lost()
-                + " for good. Started again with their old data they are refused; with empty");
-        lines.add(
-                "        data directories they join as new nodes. Do not start a majority of them out of reach of the new");
-        lines.add("        cluster: they would go on as the old one.");
+        lines.add("Lost:   Any transaction that only the lost nodes stored. A commit needed " + (voters / 2 + 1)
+                + " of the " + voters + " voters.");
+        lines.add("        The number of such transactions is unknown. Compare the data with your"
+                + " application's records.");
+        lines.add("Voters: " + recovery.plan().voters() + ", in a cluster with a new ID.");
+        lines.add("Gone:   " + recovery.lost() + ". These nodes can rejoin only with empty data directories.");
+        lines.add("        Do not start a majority of them with their old data where they cannot reach"
+                + " the new cluster,");
+        lines.add("        because they would continue as the old cluster.");
         remaining.answers().forEach((id, answer) -> {
             if (answer.status() != null) {
-                lines.add("        " + id + " runs: afterwards stop it, empty its data directory, and start it.");
+                lines.add("        " + id
+                        + " is running. After the recovery, stop it, empty its data directory and start it.");
             }
         });
         return String.join(END, lines);
     }
 
-    /** What was done, and what to do next. */
+    /** Describes the result and the next steps. */
     String done(Recovery recovery) {
-        return END + "Done: " + recovery.plan().voters() + " form cluster "
-                + recovery.plan().successor() + " in place of "
-                + recovery.plan().former() + "." + END
-                + "Next: start " + (survivors.size() == 1 ? "it" : "them")
-                + " as before, look at ./shareddb status, then start the"
-                + " other nodes with empty data directories, one after the other.";
+        return END + "Done: " + recovery.plan().voters() + " now form the cluster "
+                + recovery.plan().successor() + ", which replaces "
+                + recovery.plan().former() + "." + END + "Next: Start the recovered "
+                + (survivors.size() == 1 ? "node" : "nodes") + " as usual, and check 'shareddb status'."
+                + " Then start the other nodes one at a time, with empty data directories.";
     }
 }

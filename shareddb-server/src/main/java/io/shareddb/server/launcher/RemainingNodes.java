@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** The members whose directories were not named: what they answer, if they do. One thread. */
+/** Probes the members whose directories were not given to the recovery. Not thread-safe. */
 final class RemainingNodes implements AutoCloseable {
     /**
      * One of them.
@@ -47,13 +47,13 @@ final class RemainingNodes implements AutoCloseable {
     /** They are asked as a node of these settings would ask them. */
     static RemainingNodes of(NodeConfig config) throws IOException {
         if (config.trust().secret().isEmpty()) {
-            return notAsked("CLUSTER_SECRET: not set (expected: the cluster's)");
+            return notAsked("CLUSTER_SECRET: not set (expected: the secret of the cluster)");
         }
         return new RemainingNodes(
                 new HttpPeerClient(new NodeId("recover"), NodeTrust.of(config).tls()), "");
     }
 
-    /** Nobody is asked, for that reason. */
+    /** Returns an instance that contacts no node, for the reason {@code why}. */
     static RemainingNodes notAsked(String why) {
         return new RemainingNodes(null, why);
     }
@@ -75,7 +75,7 @@ final class RemainingNodes implements AutoCloseable {
         for (NodeId id : members) {
             Member member = places.get(id);
             if (client == null || member == null) {
-                String why = client == null ? "not asked" : "it is not known where it is";
+                String why = client == null ? "not contacted" : "its address is unknown";
                 answers.put(id, new Answer(member, null, why, true));
             } else {
                 questions.put(id, client.report(member.api()).toCompletableFuture());
@@ -96,7 +96,7 @@ final class RemainingNodes implements AutoCloseable {
                     : new Answer(
                             member,
                             null,
-                            "somebody else answers there: " + report.member().describe(),
+                            "another node has its address: " + report.member().describe(),
                             false);
         } catch (CompletionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
@@ -105,7 +105,7 @@ final class RemainingNodes implements AutoCloseable {
         }
     }
 
-    /** What each said, by id. */
+    /** Returns the answer of each node. */
     Map<NodeId, Answer> answers() {
         return answers;
     }
@@ -115,7 +115,7 @@ final class RemainingNodes implements AutoCloseable {
         return notAsked;
     }
 
-    /** Why a majority may live that nobody knows of, and what to do about it; empty if each was asked. */
+    /** Explains why a majority may still be running, with the remedy. Empty if every node was probed. */
     Optional<String> unclear() {
         List<String> some = answers.entrySet().stream()
                 .filter(entry -> entry.getValue().unclear())
@@ -125,11 +125,11 @@ final class RemainingNodes implements AutoCloseable {
             return Optional.empty();
         }
         String what = notAsked.isEmpty()
-                ? "it is not known whether they live: " + String.join(", ", some)
-                : "the other nodes were not asked whether they live: " + notAsked;
-        return Optional.of(what + " (give the settings that this node has, so that they can be asked: DB_INIT_PASS or"
-                + " DB_INIT_PASS_FILE, CLUSTER_SECRET or CLUSTER_SECRET_FILE, and CLUSTER_NAME, CLUSTER_TLS and its files where it has them; or"
-                + " --without-asking, if you know that they are lost)");
+                ? "the state of these nodes is unknown: " + String.join(", ", some)
+                : "the other nodes cannot be contacted: " + notAsked;
+        return Optional.of(what + ". Provide this node's settings: DB_INIT_PASS or DB_INIT_PASS_FILE, CLUSTER_SECRET or"
+                + " CLUSTER_SECRET_FILE, and any CLUSTER_NAME and CLUSTER_TLS settings. If you are"
+                + " certain that the other nodes are lost, add --without-asking.");
     }
 
     /** Those that vote and answer. */
@@ -155,9 +155,9 @@ final class RemainingNodes implements AutoCloseable {
                 .findFirst();
         if (better.isPresent()) {
             NodeStatus status = better.get().getValue().status();
-            throw new RecoveryException(better.get().getKey() + " answers, and has transactions up to "
-                    + (status == null ? 0 : status.committedSeq()) + "; " + chosen.place() + " has them up to "
-                    + chosen.seq() + " (stop that node and recover with its directory)");
+            throw new RecoveryException(better.get().getKey() + " is running and has transactions up to "
+                    + (status == null ? 0 : status.committedSeq()) + ", but " + chosen.place() + " ends at transaction "
+                    + chosen.seq() + ". Stop that node, and recover from its directory instead.");
         }
     }
 

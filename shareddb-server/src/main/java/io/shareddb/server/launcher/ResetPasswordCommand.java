@@ -22,33 +22,33 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code shareddb reset-password}. */
+/** {@code shareddb account reset-password}. */
 @Command(
         name = "reset-password",
-        mixinStandardHelpOptions = true,
         description = {
-            "Gives an account a new password, for those who have lost all of them.",
-            "Run it on the machine of a running node, as that node's user or as root: access to the node's directory is the proof. The password counts on all nodes at once.",
-            "An account that is not there is made, with all privileges."
+            "Set a new password without knowing the current one.",
+            "Run the command on the machine of a running node, as the node's operating system user"
+                    + " or as root. Access to the data directory replaces the login. The new password applies"
+                    + " to all nodes.",
+            "If the account does not exist, the command creates it with all privileges."
         },
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:the new password works",
-            "2:wrong options",
-            "3:the directory is no running node's, or cannot be written",
-            "4:the node did not answer in time",
-            "7:refused: nothing was changed"
+            ExitCodes.Help.OK,
+            ExitCodes.Help.FAILED,
+            ExitCodes.Help.USAGE,
+            ExitCodes.Help.CANNOT_START,
+            ExitCodes.Help.NOT_READY,
+            ExitCodes.Help.REFUSED
         })
 final class ResetPasswordCommand implements Callable<Integer> {
     private static final int LIMIT_SECONDS = 30;
-    private static final long LOOK_MILLIS = 50;
+    private static final long POLL_MILLIS = 50;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description =
-                    "The node's DATA_DIR, or the directory of a cluster that up made. Default: $DATA_DIR, ./data or"
-                            + " ./shareddb-data, whichever is there.")
+            description = "The DATA_DIR of the node, or the directory of 'shareddb up'. Default: $DATA_DIR,"
+                    + " ./data or ./shareddb-data.")
     private @Nullable Path directory;
 
     @Option(
@@ -62,10 +62,13 @@ final class ResetPasswordCommand implements Callable<Integer> {
     @Option(
             names = "--password",
             interactive = true,
-            description = "Ask for the new password at the terminal. Default: a new one is made and printed.")
+            description = "Prompt for the new password. Default: generate a password and print it.")
     private char @Nullable [] password;
 
-    @Option(names = "--password-file", paramLabel = "FILE", description = "File whose first line is the new password.")
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description = "A file whose first line is the new password.")
     private @Nullable Path passwordFile;
 
     @Spec
@@ -89,8 +92,8 @@ final class ResetPasswordCommand implements Callable<Integer> {
         Terminal terminal = Terminal.of(spec);
         terminal.print(
                 answer.created()
-                        ? name + "@" + host + " was made, with all privileges"
-                        : "the password of " + name + "@" + host + " is changed");
+                        ? "Created the account " + name + "@" + host + " with all privileges."
+                        : "Changed the password of " + name + "@" + host + ".");
         if (given.isEmpty()) {
             terminal.print("Password: " + chosen);
         }
@@ -107,7 +110,7 @@ final class ResetPasswordCommand implements Callable<Integer> {
             return Optional.of(lines.get(0));
         }
         if (password != null && password.length == 0) {
-            throw new CommandException(ExitCodes.USAGE, "--password: empty; nothing was changed");
+            throw new CommandException(ExitCodes.USAGE, "--password: empty (expected: at least one character)");
         }
         return Optional.ofNullable(password).map(String::new);
     }
@@ -121,13 +124,15 @@ final class ResetPasswordCommand implements Callable<Integer> {
             if (answer.isPresent()) {
                 return answer.get();
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         boolean untouched = inbox.withdraw();
         throw new CommandException(
                 ExitCodes.NOT_READY,
-                "the node did not answer within " + LIMIT_SECONDS + " s: "
-                        + (untouched ? "nothing was changed; see its log" : "the new password may count already"));
+                "the node did not answer within " + LIMIT_SECONDS + " s. "
+                        + (untouched
+                                ? "Nothing was changed. See the node's log."
+                                : "The new password may already be in effect."));
     }
 
     private NodeLayout runningNode() throws IOException {
@@ -137,7 +142,7 @@ final class ResetPasswordCommand implements Callable<Integer> {
                 .findFirst()
                 .orElseThrow(() -> new CommandException(
                         ExitCodes.CANNOT_START,
-                        "--dir: no node runs in " + directories.places()
+                        "--dir: no node is running in " + directories.places()
                                 + " (expected: the DATA_DIR of a running node on this machine)"));
     }
 }

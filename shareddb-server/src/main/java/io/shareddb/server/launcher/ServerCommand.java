@@ -8,6 +8,7 @@ import io.shareddb.server.config.NodeConfig;
 import io.shareddb.server.config.Ports;
 import io.shareddb.server.launcher.terminal.CommandException;
 import io.shareddb.server.launcher.terminal.ExitCodes;
+import io.shareddb.server.launcher.terminal.IoErrors;
 import io.shareddb.server.layout.DirectoryInUseException;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,19 +27,16 @@ import picocli.CommandLine.Spec;
 /** {@code shareddb server}: one node in this process. */
 @Command(
         name = "server",
-        mixinStandardHelpOptions = true,
         description = {
-            "Runs one node.",
-            "It is set up by the environment; each variable is also an option and a key in CONFIG_FILE.",
-            "Stops in order on SIGTERM: clients are let finish, an ended leadership is handed over, the engine is shut down.",
-            "DB_INIT_PASS and CLUSTER_SECRET have no option, because every user of the machine could read it."
+            "Run one node.",
+            "The node reads its settings from options, environment variables and CONFIG_FILE, in"
+                    + " that order of precedence. The option --data-dir, for example, is the variable"
+                    + " DATA_DIR. Secrets such as DB_INIT_PASS and CLUSTER_SECRET have no option, because"
+                    + " every user of the machine can see a command line.",
+            "On SIGTERM or Ctrl-C, the node lets clients finish, hands over leadership, stops its"
+                    + " managed engine and exits with code 0."
         },
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {
-            "2:wrong settings; all of them are named",
-            "3:cannot start: a port is in use, DATA_DIR cannot be written or is in use",
-            "5:the node failed: its log's disk, its engine, its cluster refused it",
-            "0:stopped gracefully by SIGTERM or Ctrl-C"
+        exitCodeList = {ExitCodes.Help.OK, ExitCodes.Help.USAGE, ExitCodes.Help.CANNOT_START, ExitCodes.Help.NODE_FAILED
         })
 final class ServerCommand implements Callable<Integer> {
     static final String STOP_WITH_STANDARD_INPUT = "--stop-with-standard-input";
@@ -47,7 +45,7 @@ final class ServerCommand implements Callable<Integer> {
 
     @Option(
             names = STOP_WITH_STANDARD_INPUT,
-            description = "Stop in order when standard input ends: with the process that holds its other end.")
+            description = "Stop gracefully when standard input closes, for example because the parent process exited.")
     private boolean stopWithStandardInput;
 
     @Spec
@@ -91,12 +89,13 @@ final class ServerCommand implements Callable<Integer> {
                     log.error("{} failed", config.nodeName(), failure.get());
                     return ExitCodes.NODE_FAILED;
                 }
-                log.warn("{} starts again: {}", config.nodeName(), failure.get().getMessage());
+                log.warn(
+                        "{} is restarting: {}", config.nodeName(), failure.get().getMessage());
             }
         } catch (DirectoryInUseException e) {
             throw new CommandException(ExitCodes.CANNOT_START, "DATA_DIR: " + e.getMessage());
         } catch (IOException e) {
-            throw new CommandException(ExitCodes.CANNOT_START, String.valueOf(e.getMessage()));
+            throw new CommandException(ExitCodes.CANNOT_START, IoErrors.describe(e));
         } finally {
             exitCode.complete(ExitCodes.NODE_FAILED);
         }

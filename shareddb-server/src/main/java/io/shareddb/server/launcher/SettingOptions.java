@@ -7,21 +7,30 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/**
- * The settings as options of a command: all but the secrets, which every user of the machine could read there.
- * Stateless.
- */
+/** Offers the settings as options. Secrets have no option, because every user of the machine can see a command line. */
 final class SettingOptions {
     private SettingOptions() {}
 
     static void addTo(CommandSpec command) {
+        add(command, false);
+    }
+
+    /** Accepts the options, but omits them from the help of a command that needs only a few of them. */
+    static void addUnlistedTo(CommandSpec command) {
+        add(command, true);
+    }
+
+    private static void add(CommandSpec command, boolean hidden) {
         for (Setting setting : Setting.values()) {
             if (!setting.secret()) {
-                String defaultText = setting.defaultText().isEmpty() ? "" : " [" + setting.defaultText() + "]";
+                String choices =
+                        setting.choices().isEmpty() ? "" : " Values: " + String.join(", ", setting.choices()) + ".";
+                String defaultText = setting.defaultText().isEmpty() ? "" : " Default: " + setting.defaultText() + ".";
                 command.addOption(OptionSpec.builder(setting.flag())
                         .paramLabel("VALUE")
                         .type(String.class)
-                        .description(setting.name() + ": " + setting.meaning() + defaultText)
+                        .hidden(hidden)
+                        .description(setting.meaning() + choices + defaultText)
                         .build());
             }
         }

@@ -43,8 +43,8 @@ final class StartProgress {
             if (view.isPresent()) {
                 return view.get();
             }
-            if (supervisor.gaveUpHope(ATTEMPTS)) {
-                throw failed("an operator ended " + ATTEMPTS + " times");
+            if (supervisor.keepsFailing(ATTEMPTS)) {
+                throw failed("an operator exited " + ATTEMPTS + " times");
             }
             TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
         }
@@ -86,7 +86,7 @@ final class StartProgress {
         }
     }
 
-    /** What the node at {@code node}'s UI port says of itself. */
+    /** Returns the state that {@code node} reports for itself. */
     private static String ownState(NodePlan node, JsonNode cluster) {
         for (JsonNode other : cluster.path("nodes")) {
             if (other.path("ui").asText().endsWith(":" + node.uiPort())) {
@@ -100,7 +100,7 @@ final class StartProgress {
     }
 
     private CommandException failed(String what) {
-        StringBuilder message = new StringBuilder(what).append("; messages of the nodes:");
+        StringBuilder message = new StringBuilder(what).append(". See the logs of the nodes:");
         for (NodePlan node : nodes) {
             message.append(System.lineSeparator())
                     .append("  ")

@@ -1,6 +1,7 @@
 package io.shareddb.server.launcher;
 
 import io.shareddb.server.launcher.ClusterPlan.NodePlan;
+import io.shareddb.server.launcher.terminal.IoErrors;
 import io.shareddb.server.launcher.terminal.Terminal;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,11 +15,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Keeps the operators of a cluster running until it is told to stop: one that ends is started again after 1 s, 2 s, 4 s
- * and so on up to 30 s, from 1 s again when it had run for a minute. Thread-safe; what happens to operators happens on
- * one thread.
- */
+/** Restarts operators that exit. The delay doubles from 1 s up to 30 s, and is reset after a minute of uptime.
+ * Thread-safe: one thread handles all process events. */
 final class Supervisor {
     private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
     private static final Duration STABLE = Duration.ofMinutes(1);
@@ -62,17 +60,17 @@ final class Supervisor {
         try {
             var unused = operator.start().thenAcceptAsync(code -> ended(operator, code), thread);
             if (failures > 0) {
-                terminal.event(operator.node().name() + ": operator started again (pid " + operator.pid() + ")");
+                terminal.event(operator.node().name() + ": operator restarted (pid " + operator.pid() + ")");
             }
         } catch (IOException e) {
-            terminal.event(operator.node().name() + ": operator cannot be started: " + e);
+            terminal.event(operator.node().name() + ": cannot start the operator: " + IoErrors.describe(e));
             again(operator);
         }
     }
 
     private void ended(OperatorProcess operator, int code) {
         if (!stopping) {
-            terminal.event(operator.node().name() + ": operator ended (" + describe(code) + "); see "
+            terminal.event(operator.node().name() + ": operator exited (" + describe(code) + "); see "
                     + operator.node().layout().operatorLog());
             again(operator);
         }
@@ -83,7 +81,7 @@ final class Supervisor {
         boolean lasted = System.nanoTime() - run.startedNanos() > STABLE.toNanos();
         int failures = lasted ? 1 : run.failures() + 1;
         long seconds = Math.min(MAX_PAUSE.toSeconds(), 1L << Math.min(failures - 1, 10));
-        terminal.event(operator.node().name() + ": starts again in " + seconds + " s");
+        terminal.event(operator.node().name() + ": restarting in " + seconds + " s");
         var unused = thread.schedule(() -> start(operator, failures), seconds, TimeUnit.SECONDS);
     }
 
@@ -91,8 +89,8 @@ final class Supervisor {
         return code > 128 ? "killed by signal " + (code - 128) : "exit code " + code;
     }
 
-    /** Whether {@code node}'s operator ended so often that waiting for it is in vain. */
-    boolean gaveUpHope(int attempts) throws InterruptedException {
+    /** Whether an operator has exited {@code attempts} times in a row. */
+    boolean keepsFailing(int attempts) throws InterruptedException {
         try {
             return thread.submit(() -> runs.values().stream().anyMatch(run -> run.failures() >= attempts))
                     .get();

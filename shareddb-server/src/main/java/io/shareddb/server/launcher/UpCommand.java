@@ -32,24 +32,25 @@ import picocli.CommandLine.Spec;
 /** {@code shareddb up}: a whole cluster on this machine. */
 @Command(
         name = "up",
-        mixinStandardHelpOptions = true,
         description = {
-            "Starts a cluster on this machine.",
-            "Each node is a process of its own with an engine of its own.",
-            "Runs until Ctrl-C or SIGTERM, then stops every node, the leader last. A second start on the same directory finds "
-                    + "its data again. Operators that die are started again."
+            "Start a cluster on this machine, for development and tests.",
+            "Each node is a separate operator process with its own engine. The command restarts an"
+                    + " operator that exits. On Ctrl-C or SIGTERM, it stops the followers and then the"
+                    + " leader. The data remains in the directory for the next start."
         },
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "2:wrong options",
-            "3:cannot start: a port is in use, --dir cannot be written or is in use",
-            "4:the cluster was not ready in time, or a node ended again and again",
-            "130, 143:stopped by Ctrl-C or SIGTERM, in order"
+            ExitCodes.Help.USAGE,
+            ExitCodes.Help.CANNOT_START,
+            ExitCodes.Help.NOT_READY,
+            ExitCodes.Help.SIGNAL
         })
 final class UpCommand implements Callable<Integer> {
     private static final Duration EARLIER_OPERATORS = Duration.ofSeconds(45);
 
-    @Option(names = "--nodes", paramLabel = "COUNT", description = "How many nodes. Default: 3, or what --dir holds.")
+    @Option(
+            names = "--nodes",
+            paramLabel = "COUNT",
+            description = "The number of nodes, 1 to 9. Default: the number in --dir, or 3 for a new cluster.")
     private Optional<Integer> nodes = Optional.empty();
 
     @Option(
@@ -57,7 +58,7 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "DIR",
             defaultValue = "./shareddb-data",
             showDefaultValue = Visibility.ALWAYS,
-            description = "Directory of the cluster: nodeN/ for each node, the password, and the nodes' secret.")
+            description = "The directory for the data of all nodes, the password and the cluster secret.")
     private Path directory;
 
     @Option(
@@ -65,7 +66,7 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "PORT",
             defaultValue = "3307",
             showDefaultValue = Visibility.ALWAYS,
-            description = "MySQL endpoint of the first node; the next ones follow by one.")
+            description = "The CLIENT_PORT of the first node. The other nodes use the following ports.")
     private int mysqlPort;
 
     @Option(
@@ -73,7 +74,7 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "PORT",
             defaultValue = "8008",
             showDefaultValue = Visibility.ALWAYS,
-            description = "Management API and UI of the first node; the next ones follow by one.")
+            description = "The ADMIN_PORT of the first node. The other nodes use the following ports.")
     private int uiPort;
 
     @Option(
@@ -81,31 +82,34 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "PORT",
             defaultValue = "7071",
             showDefaultValue = Visibility.ALWAYS,
-            description = "Cluster API of the first node, its log one above; the next ones follow by two.")
+            description = "The CLUSTER_PORT of the first node. The other nodes use the following ports.")
     private int apiPort;
 
     @Option(
             names = "--password",
             paramLabel = "PASSWORD",
             defaultValue = "",
-            description =
-                    "Password of root on every node. Default: the one kept in DIR/password, at the first start a new one.")
+            description = "The password of root (DB_INIT_PASS). Default: the content of DIR/password, which the"
+                    + " first start generates.")
     private String password;
 
-    @Option(names = "--database", paramLabel = "NAME", description = "Database to create at the first start.")
+    @Option(
+            names = "--database",
+            paramLabel = "NAME",
+            description = "A database to create at the first start (INIT_DB_NAME).")
     private Optional<String> database = Optional.empty();
 
     @Option(
             names = "--engine-binary",
             paramLabel = "PATH",
-            description = "mariadbd or mysqld to run. Default: the one that comes with Shared DB.")
+            description = "The mariadbd or mysqld program to run (ENGINE_BINARY). Default: the packaged MariaDB,"
+                    + " or else an installed engine.")
     private Optional<Path> engineBinary = Optional.empty();
 
     @Option(
             names = "--set",
             paramLabel = "NAME=VALUE",
-            description =
-                    "A setting of every node, as in docs/configuration.md, such as READ_CONSISTENCY=strong. May be repeated.")
+            description = "A setting for all nodes, such as READ_CONSISTENCY=strong. You can repeat this option.")
     private Map<String, String> common = Map.of();
 
     @Option(
@@ -113,7 +117,7 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             defaultValue = "180",
             showDefaultValue = Visibility.ALWAYS,
-            description = "How long the cluster may take to be ready.")
+            description = "The time to wait for the cluster to become ready.")
     private int timeoutSeconds;
 
     @Spec
@@ -134,9 +138,10 @@ final class UpCommand implements Callable<Integer> {
             ClusterSecretFile.findOrMake(home);
             NodeConfig.read(
                     Map.of(), plan.settings(plan.nodes().get(0), secret.text())); // names what is wrong in --set
-            terminal.print("Starting " + plan.nodes().size() + " nodes in " + home);
+            terminal.print(
+                    "Starting " + plan.nodes().size() + (plan.nodes().size() == 1 ? " node in " : " nodes in ") + home);
             if (secret.generated()) {
-                terminal.print("Password of root: " + secret.text() + "   (kept in " + home.resolve("password") + ")");
+                terminal.print("Password of root: " + secret.text() + "   (saved in " + home.resolve("password") + ")");
             }
             run(plan, secret, terminal, began);
             return ExitCodes.OK;
@@ -155,7 +160,7 @@ final class UpCommand implements Callable<Integer> {
         int present = Preflight.nodesIn(home);
         int count = nodes.orElse(present == 0 ? 3 : present);
         if (count < 1 || count > 9 || (present > 0 && count != present)) {
-            String expected = present > 0 ? present + ", which is what " + home + " holds" : "1 to 9";
+            String expected = present > 0 ? present + ", the number of nodes in " + home : "1 to 9";
             throw new CommandException(ExitCodes.USAGE, "--nodes: " + count + " (expected: " + expected + ")");
         }
         Optional<Path> binary = engineBinary.map(path -> path.toAbsolutePath().normalize());
@@ -175,7 +180,8 @@ final class UpCommand implements Callable<Integer> {
         common.forEach((name, value) -> {
             Setting setting = Setting.ofVariable(name)
                     .orElseThrow(() -> new CommandException(
-                            ExitCodes.USAGE, "--set: " + name + " (expected: a setting of docs/configuration.md)"));
+                            ExitCodes.USAGE,
+                            "--set: " + name + " (expected: a setting of docs/reference/settings.md)"));
             if (!ClusterPlan.common(setting)) {
                 throw new CommandException(
                         ExitCodes.USAGE, "--set: " + name + " (expected: a setting that is the same on all nodes)");
@@ -190,14 +196,14 @@ final class UpCommand implements Callable<Integer> {
         long began = System.nanoTime();
         List<String> live = Preflight.liveOperators(nodes);
         if (!live.isEmpty()) {
-            terminal.print("Waiting for operators of an earlier start to end: " + String.join(", ", live));
+            terminal.print("Waiting for the operators of an earlier start to exit: " + String.join(", ", live));
         }
         while (!live.isEmpty()) {
             if (System.nanoTime() - began > EARLIER_OPERATORS.toNanos()) {
                 throw new CommandException(
                         ExitCodes.CANNOT_START,
-                        "--dir: operators of an earlier start still run: " + String.join(", ", live)
-                                + " (expected: none; end them first)");
+                        "--dir: operators of an earlier start are still running: " + String.join(", ", live)
+                                + ". Stop them first.");
             }
             TimeUnit.MILLISECONDS.sleep(200);
             live = Preflight.liveOperators(nodes);
@@ -224,14 +230,13 @@ final class UpCommand implements Callable<Integer> {
             terminal.print("");
             terminal.print(String.format(
                     java.util.Locale.ROOT,
-                    "Ready after %.1f s. Ctrl-C stops it. Connect to any node:",
+                    "Ready after %.1f s. Press Ctrl-C to stop the cluster. Connect to any node:",
                     (System.nanoTime() - began) / 1e9));
             terminal.print("  mariadb -h " + ClusterPlan.HOST + " -P "
                     + plan.nodes().get(0).mysqlPort() + " -u root -p\"$(cat '"
                     + plan.directory().resolve("password") + "')\"");
-            terminal.print(
-                    "That file has the password of the first start. If root has another one since, use that; if nobody"
-                            + " knows it: shareddb reset-password --dir '" + plan.directory() + "'");
+            terminal.print("That file contains the initial password. If you changed the password and lost it, run:"
+                    + " shareddb account reset-password --dir '" + plan.directory() + "'");
             new CountDownLatch(1).await(); // until a signal ends this process
         } catch (CommandException e) {
             supervisor.stop();
@@ -241,7 +246,7 @@ final class UpCommand implements Callable<Integer> {
 
     private static void stop(Supervisor supervisor, Terminal terminal) {
         try {
-            terminal.event("stopping, the leader last");
+            terminal.event("stopping the followers, then the leader");
             supervisor.stop();
             terminal.event("stopped");
         } catch (InterruptedException e) {

@@ -12,10 +12,8 @@ import picocli.CommandLine.Spec;
 /** {@code shareddb version}. */
 @Command(
         name = "version",
-        mixinStandardHelpOptions = true,
-        description = "Prints the version of Shared DB and of the Java runtime.",
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = "0:always")
+        description = "Print the versions of Shared DB and Java.",
+        exitCodeList = {ExitCodes.Help.OK})
 final class VersionCommand implements Callable<Integer>, IVersionProvider {
     @Spec
     private CommandSpec spec;

@@ -50,7 +50,7 @@ class ManagementClientTest {
 
             assertThatThrownBy(() -> client.call(ApiRequest.change("POST", "/v1/cluster/switchover", null)))
                     .isInstanceOf(UnreachableException.class)
-                    .hasMessageContaining("it may still happen");
+                    .hasMessageContaining("may still take effect");
             assertThat(api.asked()).isEmpty();
 
             silent.close();
@@ -93,7 +93,7 @@ class ManagementClientTest {
                         assertThat(e.status()).isEqualTo(409);
                         assertThat(e.code()).isEqualTo("last-copy");
                     })
-                    .hasMessage("Not now: node2 is down (Start it.)");
+                    .hasMessage("Not now: node2 is down. Start it.");
         }
     }
 

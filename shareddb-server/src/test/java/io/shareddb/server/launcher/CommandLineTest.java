@@ -12,9 +12,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
@@ -34,20 +36,64 @@ class CommandLineTest {
         return new Outcome(exitCode, out.toString(), err.toString());
     }
 
+    /** Returns {@code command} and all visible commands below it. */
+    static Stream<CommandLine> tree(CommandLine command) {
+        return Stream.concat(
+                Stream.of(command),
+                command.getSubcommands().values().stream()
+                        .filter(child -> !child.getCommandSpec().usageMessage().hidden())
+                        .flatMap(CommandLineTest::tree));
+    }
+
+    @Test
+    void topLevelHelpListsEveryCommandInASection() {
+        CommandLine shareddb = Main.commandLine();
+
+        assertThat(HelpLayout.SECTIONS.stream().flatMap(section -> section.commands().stream()))
+                .containsExactlyInAnyOrderElementsOf(tree(shareddb)
+                        .filter(command -> shareddb.equals(command.getParent()))
+                        .map(CommandLine::getCommandName)
+                        .toList());
+        assertThat(run().out())
+                .contains("MariaDB or MySQL", "Manage the cluster:")
+                .doesNotContain("prepare");
+    }
+
+    @Test
+    void everyCommandHasHelpWithItsExitCodes() {
+        assertThat(tree(Main.commandLine())
+                        .filter(command -> command.getSubcommands().isEmpty()))
+                .allSatisfy(command ->
+                        assertThat(command.getUsageMessage()).contains("Usage: shareddb ", "--help", "Exit codes:"));
+    }
+
+    @Test
+    void nounWithoutAVerbPrintsItsHelp() {
+        Outcome outcome = run("node");
+
+        assertThat(outcome.exitCode()).isZero();
+        assertThat(outcome.out()).contains("Usage: shareddb node", "drain", "reseed");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"up", "server", "status", "switchover", "drain", "remove", "recover", "version"})
-    void everyCommandIsListedAndHasHelpWithItsExitCodes(String command) {
-        assertThat(run("--help").out()).contains("  " + command).contains("Exit codes:");
+    @CsvSource({"stauts,shareddb status", "node resum,node resume", "switchover node2,shareddb cluster switchover"})
+    void unknownCommandGetsASuggestion(String typed, String suggestion) {
+        Outcome outcome = run(typed.split(" ", -1));
 
-        Outcome help = run(command, "--help");
+        assertThat(outcome.exitCode()).isEqualTo(ExitCodes.USAGE);
+        assertThat(outcome.err()).contains("Unknown command", suggestion);
+    }
 
-        assertThat(help.exitCode()).isZero();
-        assertThat(help.out()).contains("Usage: shareddb " + command).contains("Exit codes:");
+    @Test
+    void missingFileIsNamedWithTheReason() {
+        Path file = directory.resolve("ca.pem");
+
+        assertThat(run("status", "--ca", file.toString()).err()).contains(file + ": no such file or directory");
     }
 
     @Test
     void everyOptionHasADescription() {
-        for (CommandLine command : Main.commandLine().getSubcommands().values()) {
+        for (CommandLine command : tree(Main.commandLine()).toList()) {
             assertThat(command.getCommandSpec().options()).allSatisfy(option -> assertThat(option.description())
                     .as("%s %s", command.getCommandName(), option.longestName())
                     .isNotEmpty());
@@ -77,7 +123,7 @@ class CommandLineTest {
         Outcome outcome = run("status", "--url", "http://127.0.0.1:1");
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.UNREACHABLE);
-        assertThat(outcome.err()).contains("http://127.0.0.1:1 does not answer");
+        assertThat(outcome.err()).contains("cannot connect to http://127.0.0.1:1: Connection refused");
     }
 
     @Test
@@ -94,7 +140,7 @@ class CommandLineTest {
             String url = "http://127.0.0.1:" + server.getAddress().getPort();
 
             Outcome status = run("status", "--url", url);
-            Outcome drain = run("drain", "node1", "--url", url);
+            Outcome drain = run("node", "drain", "node1", "--url", url);
 
             assertThat(status.exitCode()).isEqualTo(ExitCodes.NOT_ALLOWED);
             assertThat(status.err()).contains("only the node's own machine");
@@ -120,7 +166,7 @@ class CommandLineTest {
         Outcome outcome = run("up", "--dir", directory.toString(), "--nodes", "3");
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.USAGE);
-        assertThat(outcome.err()).contains("--nodes: 3 (expected: 1, which is what " + directory + " holds)");
+        assertThat(outcome.err()).contains("--nodes: 3 (expected: 1, the number of nodes in " + directory + ")");
     }
 
     @ParameterizedTest

@@ -53,7 +53,7 @@ class ManagementCommandsTest {
 
         assertThat(status.exitCode()).isZero();
         assertThat(status.out())
-                .contains("shop: 1 of 2 nodes healthy", "leader node1, epoch 7. Look.", "node2: waits for its engine");
+                .contains("shop: 1 of 2 nodes healthy", "Leader: node1, epoch 7. Look.", "node2: waits for its engine");
     }
 
     @Test
@@ -71,7 +71,7 @@ class ManagementCommandsTest {
     void exitCodeTellsWhatKindOfErrorItWas(int status, int exitCode) {
         api.on("POST /v1/nodes/node2/drain", status, "{\"title\": \"No\", \"detail\": \"because\"}");
 
-        Outcome outcome = run("drain", "node2");
+        Outcome outcome = run("node", "drain", "node2");
 
         assertThat(outcome.exitCode()).isEqualTo(exitCode);
         assertThat(outcome.err()).contains("No: because");
@@ -84,20 +84,20 @@ class ManagementCommandsTest {
                 200,
                 "{\"allowed\": false, \"checks\": [{\"level\": \"error\", \"text\": \"node1 is down\"}]}");
 
-        Outcome outcome = run("remove", "node2", "--dry-run");
+        Outcome outcome = run("node", "remove", "node2", "--dry-run");
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.REFUSED);
-        assertThat(outcome.out()).contains("Not possible.", "error: node1 is down");
+        assertThat(outcome.out()).contains("not possible", "error: node1 is down");
         assertThat(api.requests()).containsExactly("DELETE /v1/nodes/node2?dryRun=true");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"remove node2", "reseed node2", "secret delete x"})
+    @ValueSource(strings = {"node remove node2", "node reseed node2", "secret delete x"})
     void nothingIsDestroyedWithoutBeingAskedFor(String command) {
         Outcome outcome = run(command.split(" "));
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.USAGE);
-        assertThat(outcome.err()).contains("expected: --yes");
+        assertThat(outcome.err()).contains("Add --yes");
         assertThat(api.asked()).isEmpty();
     }
 
@@ -109,10 +109,10 @@ class ManagementCommandsTest {
                 .on("GET /v1/operations/op-1", 200, running)
                 .on("GET /v1/operations/op-1", 200, "{\"id\": \"op-1\", \"state\": \"done\"}");
 
-        Outcome outcome = run("reseed", "node2", "--yes", "--wait");
+        Outcome outcome = run("node", "reseed", "node2", "--yes", "--wait");
 
         assertThat(outcome.exitCode()).as(outcome.err()).isZero();
-        assertThat(outcome.out()).contains("node2 has a new copy of the data");
+        assertThat(outcome.out()).contains("node2 is reseeded");
         assertThat(outcome.err()).contains("10% copying");
     }
 
@@ -127,7 +127,7 @@ class ManagementCommandsTest {
                         200,
                         "{\"state\": \"failed\", \"title\": \"Switch over\", \"problem\": {\"status\": 409, \"detail\": \"node2 is drained\"}}");
 
-        Outcome outcome = run("switchover", "node2");
+        Outcome outcome = run("cluster", "switchover", "node2");
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.REFUSED);
         assertThat(outcome.err()).contains("Switch over failed: node2 is drained");
@@ -158,42 +158,47 @@ class ManagementCommandsTest {
         Outcome outcome = run("query", "SELECT 1");
 
         assertThat(outcome.exitCode()).isEqualTo(ExitCodes.FAILED);
-        assertThat(outcome.err()).contains("the result broke off");
+        assertThat(outcome.err()).contains("the result is incomplete");
     }
 
-    /** As the pages show them to people, see endpoints.js. */
+    /** The web UI shows these commands; see endpoints.js. */
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "status",
                 "status --history 1h",
-                "nodes node1",
-                "add 10.0.0.4",
-                "remove node1",
-                "remove node1 --dry-run",
-                "switchover node2",
-                "switchover node2 --dry-run",
-                "drain node1",
-                "resume node1",
-                "reseed node1 --wait",
-                "events",
-                "cancel op-1",
+                "node show node1",
+                "node add 10.0.0.4",
+                "node remove node1",
+                "node remove node1 --dry-run",
+                "cluster switchover node2",
+                "cluster switchover node2 --dry-run",
+                "node drain node1",
+                "node resume node1",
+                "node reseed node1 --wait",
+                "event list",
+                "operation show op-1",
+                "transaction list --since 1h --table a.b",
+                "transaction show 7",
+                "transaction undo 7 --on-conflict keep",
+                "cluster restore --at 7 --table a --wait",
+                "operation cancel op-1",
                 "query SHOW_DATABASES",
                 "query --write DELETE -p id=1 -p k=x=y",
                 "query --database shop --consistency strong --write -p a=1 SELECT",
                 "query --_a_comment",
-                "sessions",
-                "kill 7",
-                "kill 7 --query",
-                "statements --since 1h",
-                "statements --slow --since 1h",
-                "audit",
+                "session list",
+                "session kill 7",
+                "session kill 7 --query",
+                "statement list --since 1h",
+                "statement list --slow --since 1h",
+                "audit list",
                 "audit verify",
-                "config",
-                "config set a=1 b=2",
-                "config reset a",
-                "config access",
-                "config check-address 10.0.0.1",
+                "setting list",
+                "setting set a=1 b=2",
+                "setting reset a",
+                "setting access",
+                "setting check-address 10.0.0.1",
                 "secret list",
                 "secret get A",
                 "secret set A",
@@ -202,7 +207,7 @@ class ManagementCommandsTest {
                 "token create --name ci --scope read --days 90",
                 "token revoke t-1"
             })
-    void commandsThatThePagesShowCanBeTyped(String command) {
+    void commandsThatTheWebUiShowsCanBeTyped(String command) {
         assertThatCode(() -> Main.commandLine().parseArgs(command.split(" "))).doesNotThrowAnyException();
     }
 
@@ -210,5 +215,17 @@ class ManagementCommandsTest {
     void shellsCompleteEveryCommand() {
         assertThat(CommandLineTest.run("completion").out())
                 .contains("complete -F", "switchover", "support-bundle", "--dry-run");
+    }
+
+    @Test
+    void restoreDistinguishesItsTargetFromItsOwnTransaction() {
+        api.on("POST /v1/restore", 200, "{\"seq\": \"22\", \"undoSeq\": \"21\", \"tables\": [{}]}");
+
+        assertThat(run("cluster", "restore", "--at", "18", "--table", "shop", "--yes")
+                        .out())
+                .contains(
+                        "its state after transaction 18",
+                        "committed as transaction 22",
+                        "shareddb cluster restore --at 21 --table shop");
     }
 }

@@ -31,7 +31,7 @@ class PreflightTest {
     void portsThatOverlapAreNamed() {
         assertThatThrownBy(() -> Preflight.checkPorts(ClusterPlan.nodes(directory, 3, 21_600, 21_602, 21_610)))
                 .hasMessageContaining(
-                        "--client-port: 21602 for node3 is taken by --admin-port: 21602 for node1 (expected: ports that do not");
+                        "--client-port: 21602 for node3 conflicts with --admin-port: 21602 for node1 (expected: ports");
     }
 
     @Test
@@ -40,8 +40,7 @@ class PreflightTest {
 
         assertThatThrownBy(() -> Preflight.checkWritable(file.resolve("cluster")))
                 .isInstanceOf(CommandException.class)
-                .hasMessageContaining(
-                        "--dir: " + file.resolve("cluster") + " (expected: a directory that can be written");
+                .hasMessageContaining("--dir: " + file.resolve("cluster") + " (expected: a writable directory");
     }
 
     @Test

@@ -142,10 +142,11 @@ class RecoverCommandTest {
     }
 
     private Outcome recover(String... more) {
-        String[] arguments = new String[more.length + 2];
-        arguments[0] = "recover";
-        arguments[1] = directory.toString();
-        System.arraycopy(more, 0, arguments, 2, more.length);
+        String[] arguments = new String[more.length + 3];
+        arguments[0] = "cluster";
+        arguments[1] = "recover";
+        arguments[2] = directory.toString();
+        System.arraycopy(more, 0, arguments, 3, more.length);
         return CommandLineTest.run(arguments);
     }
 
@@ -162,12 +163,12 @@ class RecoverCommandTest {
 
         assertThat(shown.exitCode()).as(shown.err()).isZero();
         assertThat(shown.out())
-                .contains("may live: not asked", "Chosen: node1-")
+                .contains("unknown: not contacted", "Chosen: node1-")
                 .contains(
-                        "Nothing was changed. To do it: the same command with --yes, which is refused as long as the other"
-                                + " nodes were not asked whether they live: DB_INIT_PASS: not set");
+                        "Nothing was changed.",
+                        "refuses --yes while the other nodes cannot be contacted: DB_INIT_PASS: not set");
         assertThat(refused.exitCode()).isEqualTo(ExitCodes.REFUSED);
-        assertThat(refused.err()).contains("DB_INIT_PASS_FILE", "--without-asking", "nothing was changed");
+        assertThat(refused.err()).contains("DB_INIT_PASS_FILE", "--without-asking", "Nothing was changed");
         assertThat(unchanged()).isTrue();
     }
 
@@ -191,7 +192,7 @@ class RecoverCommandTest {
         Outcome refused = recover("--yes");
 
         assertThat(refused.exitCode()).isEqualTo(ExitCodes.REFUSED);
-        assertThat(refused.out()).contains("answers: FOLLOWING").contains("does not answer: 127.0.0.1:" + NOBODY);
+        assertThat(refused.out()).contains("running: FOLLOWING").contains("unreachable: 127.0.0.1:" + NOBODY);
         assertThat(refused.err()).contains("2 of the 3 voters", "nothing has to be recovered");
         assertThat(unchanged()).isTrue();
     }
@@ -216,10 +217,10 @@ class RecoverCommandTest {
         Outcome shown = recover();
         Outcome refused = recover("--yes");
 
-        assertThat(shown.out()).contains("may live: 127.0.0.1:" + port);
+        assertThat(shown.out()).contains("unknown: 127.0.0.1:" + port);
         assertThat(refused.exitCode()).isEqualTo(ExitCodes.REFUSED);
         assertThat(refused.err())
-                .contains("it is not known whether they live: " + OTHER, "--without-asking", "nothing was changed")
+                .contains("the state of these nodes is unknown: " + OTHER, "--without-asking", "Nothing was changed")
                 .doesNotContain(GONE.value());
         assertThat(unchanged()).isTrue();
     }

@@ -412,10 +412,10 @@ class BackupIT {
         shareddb("backup", "upload", file);
         execute("UPDATE large.t SET content = ''");
 
-        assertThat(shareddb("restore", "--at", "large.sql.gz", "--only", "large", "--preview"))
+        assertThat(shareddb("cluster", "restore", "--at", "large.sql.gz", "--table", "large", "--dry-run"))
                 .contains("large.t", "patch");
-        assertThat(shareddb("restore", "--at", "large.sql.gz", "--only", "large", "--yes", "--wait"))
-                .contains("To undo");
+        assertThat(shareddb("cluster", "restore", "--at", "large.sql.gz", "--table", "large", "--yes", "--wait"))
+                .contains("To reverse it");
         assertThat(value("SELECT SHA2(content, 256) FROM large.t")).isEqualTo(hash);
     }
 

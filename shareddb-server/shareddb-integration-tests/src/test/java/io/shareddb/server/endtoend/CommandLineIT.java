@@ -23,8 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 @OnFeatureCluster
 @ExpectedLog("was removed from the cluster")
 class CommandLineIT {
-    private static final Path OPERATIONS = Launcher.REPOSITORY.resolve("docs/operations.md");
-    private static final String PROMPT = "    ./shareddb ";
 
     @TempDir
     Path directory;
@@ -44,16 +42,14 @@ class CommandLineIT {
     }
 
     @Test
-    void commandsDoWhatTheirDocumentsSay(TestCluster cluster) throws Exception {
+    void commandsQueryAndManageACluster(TestCluster cluster) throws Exception {
 
         urls = "http://127.0.0.1:1,http://127.0.0.1:" + cluster.node(1).uiPort(); // the first node is dead
 
         queriesPrintWhatTheDatabaseHas();
         supportBundleHasNoSecrets(cluster);
-        for (Example example : examples()) {
-            assertThat(output(example.arguments().toArray(String[]::new))).contains(example.output());
-        }
-        cluster.node(2).stop(); // the examples have removed it, so it joins again without its files
+        nodesAreManaged();
+        cluster.node(2).stop(); // it was removed, so it joins again without its files
         Trees.delete(cluster.node(2).layout().directory());
     }
 
@@ -88,28 +84,14 @@ class CommandLineIT {
             }
         }
         assertThat(names)
-                .contains("cluster.json", "config.json", "metrics.txt", "node1/threads.txt", "node3/operator.log")
+                .contains("cluster.json", "settings.json", "metrics.txt", "node1/threads.txt", "node3/operator.log")
                 .doesNotContain("missing.txt");
     }
 
-    /** A command in a document, and the line below it. */
-    private record Example(List<String> arguments, String output) {}
-
-    /** Those that act on a running cluster. The documents remove a fourth node, which this cluster does not have. */
-    private static List<Example> examples() throws IOException {
-        List<String> lines = Files.readAllLines(OPERATIONS);
-        List<Example> examples = new ArrayList<>();
-        for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i);
-            if (line.matches(PROMPT + "(switchover|drain|resume|reseed|remove) .*")) {
-                examples.add(new Example(
-                        List.of(line.substring(PROMPT.length())
-                                .replace("node4", "node3")
-                                .split(" ")),
-                        lines.get(i + 1).strip().replace("node4", "node3")));
-            }
-        }
-        assertThat(examples).hasSizeGreaterThan(3);
-        return examples;
+    private void nodesAreManaged() throws IOException, InterruptedException {
+        assertThat(output("cluster", "switchover", "node2")).contains("node2 is the leader");
+        assertThat(output("node", "drain", "node2")).contains("node2 is drained");
+        assertThat(output("node", "resume", "node2")).contains("node2 is resumed");
+        assertThat(output("node", "remove", "node3", "--yes")).contains("node3 is removed");
     }
 }

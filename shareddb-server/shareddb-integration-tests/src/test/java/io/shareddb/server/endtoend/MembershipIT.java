@@ -91,14 +91,15 @@ class MembershipIT {
                             && fourth.url().endsWith(node.path("ui").asText())
                             && node.path("state").asText().equals("FOLLOWING")));
 
-            Launcher.Outcome removal = command("remove", "--yes", "node4");
+            Launcher.Outcome removal = command("node", "remove", "--yes", "node4");
             assertThat(removal.exitCode()).as(removal.output()).isZero();
             assertThat(removal.output()).contains("node4 is removed");
             awaitRemoved(fourth);
             fourth.stop();
             fourth.setPorts(FreePorts.block(4)).start();
             awaitRemoved(fourth);
-            assertThat(command("remove", "--yes", "replica1").exitCode()).isZero();
+            assertThat(command("node", "remove", "--yes", "replica1").exitCode())
+                    .isZero();
             awaitRemoved(replica);
             Poll.until("three are listed", LIMIT, () -> listed().size() == 3); // the leader polls its peers
             fourth.stop();
@@ -141,7 +142,7 @@ class MembershipIT {
             cluster.assertEnginesEqual();
 
             TestNode leader = cluster.leader();
-            Launcher.Outcome removal = command("remove", "--yes", leader.name());
+            Launcher.Outcome removal = command("node", "remove", "--yes", leader.name());
             assertThat(removal.exitCode()).as(removal.output()).isZero();
             Poll.until(() -> "the former leader says so; " + cluster.describe(), LIMIT, () -> leader.reason()
                     .contains("was removed"));

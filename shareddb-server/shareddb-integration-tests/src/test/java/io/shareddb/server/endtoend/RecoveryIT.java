@@ -57,7 +57,7 @@ class RecoveryIT {
     }
 
     private Launcher.Outcome recover(TestNode survivor, String... more) throws Exception {
-        List<String> arguments = new ArrayList<>(List.of("recover"));
+        List<String> arguments = new ArrayList<>(List.of("cluster", "recover"));
         arguments.addAll(List.of(more));
         return Launcher.run(
                 survivor.layout().directory().resolveSibling("."),
@@ -95,12 +95,12 @@ class RecoveryIT {
 
         saysWhyItDoesNotServe(survivor);
         String refused = recover(survivor, "--yes").output();
-        assertThat(refused).contains("is in use by process", "stop that node first");
+        assertThat(refused).contains("is in use by process", "Stop that node first");
         survivor.stop();
         Launcher.Outcome shown = recover(survivor);
         assertThat(shown.exitCode()).as(shown.output()).isZero();
         assertThat(shown.output())
-                .contains("Chosen: " + survivor.name(), "Kept:", "Lost:", "does not answer", "Nothing was changed");
+                .contains("Chosen: " + survivor.name(), "Kept:", "Lost:", "unreachable", "Nothing was changed");
         Launcher.Outcome done = recover(survivor, "--yes");
         assertThat(done.exitCode()).as(done.output()).isZero();
         assertThat(done.output()).contains("Done: [" + survivor.name());

@@ -84,7 +84,7 @@ record SelfCheckScenario(TestCluster cluster) {
                 "ALTER TABLE tied DROP FOREIGN KEY tie",
                 "ALTER TABLE tied ADD CONSTRAINT tie FOREIGN KEY (id) REFERENCES shape (id)",
                 "CREATE TABLE stray (id INT PRIMARY KEY)");
-        Launcher.Outcome printed = Launcher.run(cluster.follower(), "check", "--wait");
+        Launcher.Outcome printed = Launcher.run(cluster.follower(), "cluster", "check", "--wait");
         assertThat(printed.exitCode()).as(printed.output()).isEqualTo(ExitCodes.CHECK_FAILED);
         assertThat(printed.output()).contains("Differences in 6 objects on node" + (node + 1) + ".", "name=null");
 

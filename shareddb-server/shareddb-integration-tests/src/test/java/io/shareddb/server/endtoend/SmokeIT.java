@@ -375,7 +375,8 @@ class SmokeIT {
             writers.awaitAcknowledged(100, LIMIT);
             TestNode successor = cluster.follower();
 
-            assertThat(command("switchover", successor.name())).contains(successor.name() + " leads");
+            assertThat(command("cluster", "switchover", successor.name()))
+                    .contains(successor.name() + " is the leader");
 
             writers.awaitAcknowledged(100, LIMIT);
             writers.stopAndVerify();
@@ -400,7 +401,7 @@ class SmokeIT {
             writers.stopAndVerify();
         }
         assertThat(up.output())
-                .contains(leader + ": operator ended (killed by signal 9)", leader + ": operator started again");
+                .contains(leader + ": operator exited (killed by signal 9)", leader + ": operator restarted");
     }
 
     @Test
@@ -413,7 +414,7 @@ class SmokeIT {
             cluster.assertEnginesEqual();
             assertThat(query(fourth, "SELECT COUNT(*) FROM joined.t")).containsExactly("2");
 
-            assertThat(command("remove", "--yes", "node4")).contains("node4 is removed");
+            assertThat(command("node", "remove", "--yes", "node4")).contains("node4 is removed");
             fourth.await("is removed", status -> status.path("reason").asText().contains("was removed"));
         } finally {
             fourth.stop();

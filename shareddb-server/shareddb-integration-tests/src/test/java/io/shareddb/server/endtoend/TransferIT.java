@@ -52,9 +52,9 @@ class TransferIT {
             for (int round = 0; round < ROUNDS; round++) {
                 TestNode to = cluster.follower();
                 long since = System.nanoTime();
-                Launcher.Outcome outcome = command("switchover", to.name());
+                Launcher.Outcome outcome = command("cluster", "switchover", to.name());
                 assertThat(outcome.exitCode()).as(outcome.output()).isZero();
-                assertThat(outcome.output()).contains(to.name() + " leads");
+                assertThat(outcome.output()).contains(to.name() + " is the leader");
                 writers.awaitAcknowledged(300, Duration.ofSeconds(30));
                 assertThat(cluster.leader().index()).isEqualTo(to.index());
                 pauses.add(writers.slowestSince(since).toMillis());
@@ -102,18 +102,18 @@ class TransferIT {
     void drainedNodeDoesNotLeadUntilThatIsTakenBack() throws Exception {
         TestNode drained = cluster.leader();
         String name = drained.name();
-        assertThat(command("drain", name).exitCode()).isZero();
+        assertThat(command("node", "drain", name).exitCode()).isZero();
         Poll.until(
                 () -> "another node leads; " + cluster.describe(),
                 HEALED,
                 () -> drained.httpStatus("/primary") == 503 && cluster.leader() != drained);
         Poll.until("it says so", HEALED, () -> drained.state().equals("DRAINING"));
         assertThat(drained.httpStatus("/readyz")).isEqualTo(503);
-        assertThat(command("switchover", name).exitCode()).isEqualTo(7);
-        assertThat(command("resume", name).exitCode()).isZero();
+        assertThat(command("cluster", "switchover", name).exitCode()).isEqualTo(7);
+        assertThat(command("node", "resume", name).exitCode()).isZero();
         cluster.awaitHealthy();
-        assertThat(command("switchover", name).exitCode()).isZero();
-        assertThat(command("switchover", "nobody").output()).contains("node: nobody (expected: ");
+        assertThat(command("cluster", "switchover", name).exitCode()).isZero();
+        assertThat(command("cluster", "switchover", "nobody").output()).contains("node: nobody (expected: ");
     }
 
     @Test
@@ -131,7 +131,8 @@ class TransferIT {
         restarted.killEngine();
         Poll.until("its engine runs again", HEALED, () -> !everywhere().contains("down"));
         cluster.awaitHealthy();
-        assertThat(command("switchover", restarted.name()).exitCode()).isZero();
+        assertThat(command("cluster", "switchover", restarted.name()).exitCode())
+                .isZero();
         awaitEverywhere("123 ANSI_QUOTES 400000");
         try (Connection connection = cluster.follower().connect("");
                 Statement statement = connection.createStatement()) {
@@ -155,7 +156,7 @@ class TransferIT {
             statement.execute("ALTER EVENT jobs.x DISABLE");
             statement.execute("ALTER EVENT jobs.x RENAME TO jobs.d");
         }
-        assertThat(command("switchover", next.name()).exitCode()).isZero();
+        assertThat(command("cluster", "switchover", next.name()).exitCode()).isZero();
         cluster.awaitHealthy();
         for (TestNode node : cluster.nodes()) {
             try (Connection connection = node.connect("");
@@ -219,7 +220,7 @@ class TransferIT {
                 }
             }
             TestNode to = cluster.follower();
-            assertThat(command("switchover", to.name()).exitCode()).isZero();
+            assertThat(command("cluster", "switchover", to.name()).exitCode()).isZero();
             for (Connection connection : sessions) {
                 assertThat(value(connection, "SELECT 1")).isEqualTo("1");
             }

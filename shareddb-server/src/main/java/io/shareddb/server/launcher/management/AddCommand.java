@@ -6,16 +6,18 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb add}. */
+/** {@code shareddb node add}. */
 @Command(
         name = "add",
         description = {
-            "Takes a node into the cluster that waits for it elsewhere.",
-            "It runs there with an empty data directory, the cluster's CLUSTER_SECRET and DISCOVERY=wait. Nodes that know others by"
-                    + " their PEERS join by themselves."
+            "Add a waiting node to the cluster.",
+            "Start the new node first, with an empty data directory, the cluster's CLUSTER_SECRET"
+                    + " and DISCOVERY=wait. A node that is started with PEERS joins without this command."
         })
 final class AddCommand extends ChangeCommand {
-    @Parameters(paramLabel = "ADDRESS", description = "Its host, with the port of its cluster API if that is not 7071.")
+    @Parameters(
+            paramLabel = "ADDRESS",
+            description = "The host of the new node, or HOST:PORT if its CLUSTER_PORT is not 7071.")
     private String address = "";
 
     @Override
@@ -30,6 +32,6 @@ final class AddCommand extends ChangeCommand {
 
     @Override
     String sentence(JsonNode result) {
-        return address + " is a node of the cluster";
+        return address + " has joined the cluster";
     }
 }

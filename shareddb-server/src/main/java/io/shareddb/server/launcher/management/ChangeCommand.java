@@ -8,30 +8,27 @@ import io.shareddb.server.launcher.terminal.Output;
 import java.util.UUID;
 import picocli.CommandLine.Option;
 
-/** A command that changes the cluster or a node: it can say before what that would do, and wait until it is done. */
+/** A command that changes the cluster or a node. It supports a dry run, and can wait for its operation. */
 abstract class ChangeCommand extends ClusterCommand {
-    @Option(
-            names = {"--dry-run", "--preview"},
-            order = 80,
-            description = "Only say what would happen and what stands against it.")
+    @Option(names = "--dry-run", order = 80, description = "Show the effect and any obstacles, but change nothing.")
     private boolean dryRun;
 
-    @Option(names = "--wait", order = 81, description = "Show how far it is, and end when it is done.")
+    @Option(names = "--wait", order = 81, description = "Show the progress, and wait until the operation ends.")
     private boolean wait;
 
-    /** What is asked for. */
+    /** Returns the request that makes the change. */
     abstract ApiRequest request();
 
-    /** What people read when it is done. {@code result}: what the API says of it; may be missing. */
+    /** Returns the success message for {@code result}, which may be a missing node. */
     abstract String sentence(JsonNode result);
 
-    /** Called before the request is sent; whoever destroys something asks. */
+    /** Runs before the request is sent. A destructive command asks for confirmation here. */
     void confirm(Output output) {}
 
-    /** Prints what a preview has beside its checks. */
+    /** Prints the details of a dry run, after its checks. */
     void showDetails(JsonNode preview, Output output) {}
 
-    /** Whether it may take long, so that people say whether they wait. */
+    /** Whether the command returns before its operation ends, unless {@code --wait} is given. */
     boolean isLong() {
         return false;
     }
@@ -66,7 +63,8 @@ abstract class ChangeCommand extends ClusterCommand {
             String id = operation.path("id").asText();
             output.answer(
                     operation,
-                    operation.path("title").asText() + ": begun. To follow it: shareddb operations " + id + " --wait");
+                    operation.path("title").asText() + ": started. To follow it, run: shareddb operation show " + id
+                            + " --wait");
         }
         return ExitCodes.OK;
     }
@@ -79,7 +77,8 @@ abstract class ChangeCommand extends ClusterCommand {
 
     private static int report(JsonNode answer, Output output) {
         boolean allowed = answer.path("allowed").asBoolean();
-        StringBuilder text = new StringBuilder(allowed ? "Possible; nothing was changed." : "Not possible.");
+        StringBuilder text = new StringBuilder(
+                allowed ? "The change is possible. This dry run changed nothing." : "The change is not possible.");
         answer.path("checks").forEach(check -> text.append(System.lineSeparator())
                 .append("  ")
                 .append(check.path("level").asText())

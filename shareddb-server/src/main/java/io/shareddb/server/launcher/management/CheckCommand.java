@@ -18,20 +18,30 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code shareddb check}. */
+/** {@code shareddb cluster check}. */
 @Command(
         name = "check",
         description = {
-            "Compares the data of all nodes, down to the row, while writes go on.",
-            "With --wait or --last, exit code 9 means differences or an incomplete check."
+            "Run a self-check, which compares the data of all nodes.",
+            "The self-check does not block writes. With --wait or --last, the exit code is 9 if the"
+                    + " nodes differ or the comparison is incomplete."
+        },
+        exitCodeList = {
+            ExitCodes.Help.OK,
+            ExitCodes.Help.FAILED,
+            ExitCodes.Help.USAGE,
+            ExitCodes.Help.UNREACHABLE,
+            ExitCodes.Help.REFUSED,
+            ExitCodes.Help.NOT_ALLOWED,
+            ExitCodes.Help.CHECK_FAILED
         })
 final class CheckCommand extends ChangeCommand {
     private static final String PATH = "/v1/check";
 
-    @Option(names = "--repair", description = "Reseed the nodes that differ from the majority.")
+    @Option(names = "--repair", description = "Reseed the nodes that differ from the majority. In a script, add --yes.")
     private boolean repair;
 
-    @Option(names = "--last", description = "Show the report of the last check, and start none.")
+    @Option(names = "--last", description = "Show the report of the last self-check instead of starting one.")
     private boolean last;
 
     @Mixin
@@ -40,7 +50,8 @@ final class CheckCommand extends ChangeCommand {
     @Override
     int run(ManagementClient cluster, Output output) throws InterruptedException {
         if (last && repair) {
-            throw new CommandException(ExitCodes.USAGE, "--last and --repair (expected: one of them)");
+            throw new CommandException(
+                    ExitCodes.USAGE, "--last and --repair were both given (expected: only one of them)");
         }
         return last ? print(cluster.call(ApiRequest.get(PATH)), output) : super.run(cluster, output);
     }
@@ -87,7 +98,7 @@ final class CheckCommand extends ChangeCommand {
                         Column.of("KIND", "/kind"),
                         Column.of("NAME", "/name"),
                         Column.of("DIFFERS IN", "/aspect"),
-                        Column.of("ON", "/minority").as(CheckCommand::names),
+                        Column.of("MINORITY", "/minority").as(CheckCommand::names),
                         Column.of("MAJORITY", "/majority").as(CheckCommand::names)));
         output.section(
                 rows(report),

@@ -5,6 +5,7 @@ import io.shareddb.server.client.ManagementClient;
 import io.shareddb.server.client.UnreachableException;
 import io.shareddb.server.launcher.terminal.CommandException;
 import io.shareddb.server.launcher.terminal.ExitCodes;
+import io.shareddb.server.launcher.terminal.IoErrors;
 import io.shareddb.server.launcher.terminal.Output;
 import io.shareddb.server.launcher.terminal.OutputFormat;
 import io.shareddb.server.launcher.terminal.Terminal;
@@ -17,38 +18,36 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** A command that asks a cluster something. */
+/** A command that calls the API of a cluster. */
 @Command(
-        mixinStandardHelpOptions = true,
         sortOptions = false,
-        exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done",
-            "1:it failed, or no answer came and it may still happen",
-            "2:wrong options",
-            "4:not done in time",
-            "6:no node answers, or the cluster has no leader",
-            "7:the cluster refused: nothing changed",
-            "8:log in first, or the account or token may not do this"
+            ExitCodes.Help.OK,
+            ExitCodes.Help.FAILED,
+            ExitCodes.Help.USAGE,
+            ExitCodes.Help.NOT_READY,
+            ExitCodes.Help.UNREACHABLE,
+            ExitCodes.Help.REFUSED,
+            ExitCodes.Help.NOT_ALLOWED
         })
 abstract class ClusterCommand implements Callable<Integer> {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
             order = 90,
-            description = "One of: ${COMPLETION-CANDIDATES}.")
+            description = "The output format: ${COMPLETION-CANDIDATES}.")
     private Optional<OutputFormat> format = Optional.empty();
 
-    @ArgGroup(exclusive = false, validate = false, order = 100, heading = "%nWhich cluster, and as whom:%n")
+    @ArgGroup(exclusive = false, validate = false, order = 100, heading = "%nConnection options:%n")
     private ConnectionOptions connection = new ConnectionOptions();
 
     @Spec
     private CommandSpec spec;
 
-    /** Asks and prints. @return the exit code */
+    /** Calls the API, prints the response and returns the exit code. */
     abstract int run(ManagementClient cluster, Output output) throws InterruptedException, IOException;
 
-    /** What {@code --output} is when it is not given. */
+    /** Returns the default of {@code --output}. */
     OutputFormat usualFormat(Terminal terminal) {
         return OutputFormat.table;
     }
@@ -64,12 +63,12 @@ abstract class ClusterCommand implements Callable<Integer> {
             throw new CommandException(
                     e.sent() ? ExitCodes.FAILED : ExitCodes.UNREACHABLE, String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            throw new CommandException(ExitCodes.FAILED, String.valueOf(e.getMessage()));
+            throw new CommandException(ExitCodes.FAILED, IoErrors.describe(e));
         }
     }
 
     private static int exitCode(ApiException answer) {
-        boolean unknown = answer.code().contains("(08"); // SQLSTATE of a connection that was lost: it may have happened
+        boolean unknown = answer.code().contains("(08"); // SQLSTATE class 08: the outcome is unknown
         return unknown ? ExitCodes.FAILED : exitCode(answer.status());
     }
 

@@ -8,30 +8,30 @@ import io.shareddb.server.launcher.terminal.Terminal.Colour;
 import io.shareddb.server.launcher.terminal.TextTable;
 import java.util.List;
 
-/** What {@code GET /v1/cluster} answers, as people read it. Stateless. */
+/** Formats the response of {@code GET /v1/cluster} for a terminal. */
 public final class ClusterSummary {
     static final List<Column> NODES = List.of(
             Column.of("NODE", "/id"),
             Column.of("ROLE", "/role"),
             Column.of("STATE", "/state"),
-            Column.of("VOTES", "/votes").as(Figures::yes),
-            Column.of("MYSQL", "/mysql"),
-            Column.of("UI", "/ui"),
+            Column.of("VOTER", "/votes").as(Figures::yes),
+            Column.of("CLIENT ADDRESS", "/mysql"),
+            Column.of("WEB UI", "/ui"),
             Column.of("SEQ", "/appliedSeq"),
             Column.of("BEHIND", "/lagTransactions"),
             Column.of("LAG", "/lagSeconds").as(Figures::seconds),
-            Column.of("CLIENTS", "/clients"),
+            Column.of("SESSIONS", "/clients"),
             Column.of("DISK FREE", "/disk/freeBytes").as(Figures::bytes));
 
     private ClusterSummary() {}
 
-    /** Whether it takes writes, as far as the node knows that was asked. */
+    /** Whether the responding node knows a leader. */
     static boolean led(JsonNode cluster) {
         return !cluster.path("leader").asText("").isEmpty()
                 && !cluster.path("leader").isNull();
     }
 
-    /** One sentence, the nodes, and what they have to say. */
+    /** Returns the health, a table of the nodes, and the reasons for their states. */
     public static String of(JsonNode cluster, Terminal terminal) {
         JsonNode health = cluster.path("health");
         Colour colour =
@@ -44,7 +44,7 @@ public final class ClusterSummary {
                 .append(": ")
                 .append(terminal.colour(colour, health.path("sentence").asText()))
                 .append(System.lineSeparator())
-                .append("leader ")
+                .append("Leader: ")
                 .append(led(cluster) ? cluster.path("leader").asText() : "none")
                 .append(", epoch ")
                 .append(cluster.path("epoch").asText())

@@ -12,14 +12,11 @@ import picocli.CommandLine.Spec;
 /** {@code shareddb completion}. */
 @Command(
         name = "completion",
-        mixinStandardHelpOptions = true,
         description = {
-            "Prints a script that lets bash and zsh complete commands and options.",
-            "For this shell:",
-            "  source <(shareddb completion)"
+            "Print a completion script for bash and zsh.",
+            "To enable completion in the current shell, run 'source <(shareddb completion)'."
         },
-        exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = "0:always")
+        exitCodeList = {ExitCodes.Help.OK})
 final class CompletionCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;

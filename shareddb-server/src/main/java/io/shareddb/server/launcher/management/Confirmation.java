@@ -5,9 +5,9 @@ import io.shareddb.server.launcher.terminal.ExitCodes;
 import io.shareddb.server.launcher.terminal.Output;
 import picocli.CommandLine.Option;
 
-/** Asks before something is destroyed. */
+/** Asks for confirmation before a destructive change. */
 final class Confirmation {
-    @Option(names = "--yes", order = 82, description = "Do it without asking; needed where there is no terminal.")
+    @Option(names = "--yes", order = 82, description = "Do not ask for confirmation. Required without a terminal.")
     private boolean yes;
 
     /** @param consequence a sentence */
@@ -16,13 +16,12 @@ final class Confirmation {
             return;
         }
         String typed = output.terminal()
-                .ask(consequence + " Type yes to go on: ")
+                .ask(consequence + " Type yes to continue: ")
                 .orElseThrow(() -> new CommandException(
                         ExitCodes.USAGE,
-                        consequence
-                                + " Nothing was changed (expected: --yes, because there is no terminal to ask at)"));
+                        consequence + " Nothing was changed. Add --yes to confirm without a terminal."));
         if (!typed.strip().equalsIgnoreCase("yes")) {
-            throw new CommandException(ExitCodes.REFUSED, "nothing was changed");
+            throw new CommandException(ExitCodes.REFUSED, "the change was not confirmed, so nothing was changed");
         }
     }
 }

@@ -4,6 +4,7 @@ import io.shareddb.server.client.ManagementClient;
 import io.shareddb.server.client.NodeAddress;
 import io.shareddb.server.client.Profile;
 import io.shareddb.server.client.TrustedCertificates;
+import io.shareddb.server.config.Setting;
 import io.shareddb.server.launcher.terminal.CommandException;
 import io.shareddb.server.launcher.terminal.ExitCodes;
 import io.shareddb.server.launcher.terminal.Terminal;
@@ -12,45 +13,48 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which cluster, and as whom. Options count before variables, variables before the profile. */
+/** Selects the cluster and the credentials. Options override variables, and variables override the profile. */
 final class ConnectionOptions {
-    private static final String HERE = "http://127.0.0.1:8008";
 
     @Option(
             names = "--url",
             paramLabel = "URL",
             split = ",",
-            description = "Management API of any node; of several, the next one is asked when one does not answer."
-                    + " Default: $SHAREDDB_URL, or " + HERE + ".")
+            description = "The admin URL of a node. With several URLs, the command uses the first node that"
+                    + " answers. Default: $SHAREDDB_URL, or else http://127.0.0.1 with $ADMIN_PORT or port" + " 8008.")
     private List<String> urls = List.of();
 
     @Option(
             names = "--profile",
             paramLabel = "NAME",
-            description = "File with url, ca, and token or user and password: a path, or NAME for"
+            description = "A file with connection options, given as a path or as the NAME in"
                     + " ~/.config/shareddb/NAME.properties. Default: $SHAREDDB_PROFILE.")
     private @Nullable String profile;
 
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            description = "API token. Other users of this machine can see it here: rather set $SHAREDDB_TOKEN.")
+            description = "An API token. Prefer $SHAREDDB_TOKEN, because other users of this machine can see"
+                    + " command lines.")
     private @Nullable String token;
 
     @Option(
             names = "--user",
             paramLabel = "USER",
-            description = "Database account. Default: $SHAREDDB_USER. Its password: $SHAREDDB_PASSWORD, or asked for.")
+            description = "A database account. The command reads the password from $SHAREDDB_PASSWORD or prompts"
+                    + " for it. Default: $SHAREDDB_USER.")
     private @Nullable String user;
 
     @Option(
             names = "--ca",
             paramLabel = "FILE",
-            description = "PEM file with the authority of the nodes' certificates, or with these themselves.")
+            description = "A PEM file with the certificate authority of the nodes, or with their self-signed"
+                    + " certificates.")
     private @Nullable Path ca;
 
     ManagementClient open(Terminal terminal) throws IOException {
@@ -84,7 +88,7 @@ final class ConnectionOptions {
             String text = Optional.ofNullable(variables.get("SHAREDDB_URL"))
                     .filter(url -> !url.isBlank())
                     .or(() -> saved.value("url"))
-                    .orElse(HERE);
+                    .orElseGet(() -> localUrl(variables));
             given = List.of(text.split(","));
         }
         return given.stream()
@@ -92,7 +96,17 @@ final class ConnectionOptions {
                 .toList();
     }
 
-    /** Empty on a node's own machine, where its files are the proof. */
+    /** Returns the URL of the local node. In a container, commands have the same variables as the node. */
+    private static String localUrl(Map<String, String> variables) {
+        String port = Stream.of(Setting.PREFIX + Setting.ADMIN_PORT, Setting.ADMIN_PORT.name())
+                .map(name -> variables.getOrDefault(name, "").strip())
+                .filter(value -> value.matches("[0-9]{1,5}")) // Kubernetes may set such a variable to tcp://HOST:PORT
+                .findFirst()
+                .orElse(Setting.ADMIN_PORT.defaultText());
+        return "http://127.0.0.1:" + port;
+    }
+
+    /** Returns an empty string without credentials. The client then tries the local token of the node. */
     private String authorization(Map<String, String> variables, Profile saved, Terminal terminal) {
         if (token != null) {
             return NodeAddress.token(token);
@@ -120,10 +134,10 @@ final class ConnectionOptions {
     private static String password(String user, @Nullable String given, Terminal terminal) {
         return given != null
                 ? given
-                : terminal.password("Password of " + user + ": ")
+                : terminal.password("Password for " + user + ": ")
                         .orElseThrow(() -> new CommandException(
                                 ExitCodes.USAGE,
                                 "SHAREDDB_PASSWORD: not set (expected: the password of " + user
-                                        + ", because there is no terminal to ask at)"));
+                                        + ", because there is no terminal for a prompt)"));
     }
 }

@@ -3,30 +3,27 @@ package io.shareddb.server.launcher.management;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.server.client.ApiRequest;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb drain}. */
+/** {@code shareddb node drain}. */
 @Command(
         name = "drain",
         description = {
-            "Makes a node leave leadership to others, for maintenance.",
-            "Its probe /readyz says so, until it is resumed or starts again. Clients that are connected to it are served as before."
+            "Prepare a node for maintenance.",
+            "A drained node hands over leadership and does not become the leader. Its /readyz probe"
+                    + " fails until you resume or restart the node. The node continues to serve connected" + " clients."
         })
 final class DrainCommand extends ChangeCommand {
-    @Parameters(paramLabel = "NODE", description = "Which one.")
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
     private String node = "";
-
-    @Option(names = "--off", hidden = true, description = "What shareddb resume does.")
-    private boolean off;
 
     @Override
     ApiRequest request() {
-        return ofNode("POST", node, off ? "/resume" : "/drain");
+        return ofNode("POST", node, "/drain");
     }
 
     @Override
     String sentence(JsonNode result) {
-        return node + (off ? " may lead again" : " is drained");
+        return node + " is drained";
     }
 }

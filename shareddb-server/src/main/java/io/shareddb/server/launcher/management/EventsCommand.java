@@ -14,8 +14,8 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code shareddb events}. */
-@Command(name = "events", description = "Shows what happened in the cluster, and why: the newest last.")
+/** {@code shareddb event list}. */
+@Command(name = "list", description = "List the recent events of the cluster, oldest first.")
 final class EventsCommand extends ClusterCommand {
     private static final List<Column> COLUMNS = List.of(
             Column.of("AT", "/at").as(Figures::time),
@@ -23,19 +23,19 @@ final class EventsCommand extends ClusterCommand {
             Column.of("NODE", "/node"),
             Column.of("EVENT", "/text").as(JsonNode::asText),
             Column.of("DETAIL", "/detail").as(JsonNode::asText),
-            Column.of("NODES KNEW", "/votes").as(EventsCommand::votes));
+            Column.of("NODE POSITIONS", "/votes").as(EventsCommand::votes));
 
-    /** What each node knew when the leader changed. */
+    /** Formats the last transaction of each node at a change of leader. */
     private static String votes(JsonNode votes) {
         List<String> known = new ArrayList<>();
         votes.forEach(vote ->
-                known.add(vote.path("node").asText() + ": " + vote.path("seq").asText("nothing")));
+                known.add(vote.path("node").asText() + ": " + vote.path("seq").asText("unknown")));
         return String.join(", ", known);
     }
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Go on with what happens from now on, until Ctrl-C.")
+            description = "Keep printing new events until you press Ctrl-C.")
     private boolean follow;
 
     @Override
@@ -43,7 +43,7 @@ final class EventsCommand extends ClusterCommand {
         JsonNode answer = cluster.call(ApiRequest.get("/v1/events"));
         List<JsonNode> events = new ArrayList<>();
         answer.path("items").forEach(events::add);
-        Collections.reverse(events); // as logs are read
+        Collections.reverse(events); // oldest first, as in a log
         if (!follow) {
             output.list(answer, events, COLUMNS);
             return ExitCodes.OK;
@@ -62,7 +62,7 @@ final class EventsCommand extends ClusterCommand {
 
             @Override
             public void interrupted(String reason) {
-                output.terminal().message(reason + "; asking again");
+                output.terminal().message(reason + "; reconnecting");
             }
         });
         return ExitCodes.OK;

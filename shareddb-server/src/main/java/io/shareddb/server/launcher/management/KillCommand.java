@@ -6,13 +6,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb kill}. */
-@Command(name = "kill", description = "Ends a session of a database client, or only what it executes.")
+/** {@code shareddb session kill}. */
+@Command(name = "kill", description = "Close a session, or cancel only its current statement.")
 final class KillCommand extends ChangeCommand {
-    @Parameters(paramLabel = "SESSION", description = "Its id, as shareddb sessions and SHOW PROCESSLIST show it.")
+    @Parameters(paramLabel = "SESSION", description = "The ID from 'shareddb session list' or SHOW PROCESSLIST.")
     private String id = "";
 
-    @Option(names = "--query", description = "Only end its statement.")
+    @Option(names = "--query", description = "Cancel the current statement, and keep the session open.")
     private boolean query;
 
     @Override
@@ -22,6 +22,6 @@ final class KillCommand extends ChangeCommand {
 
     @Override
     String sentence(JsonNode result) {
-        return (query ? "the statement of session " : "session ") + id + " is ended";
+        return query ? "The statement of session " + id + " is cancelled." : "Session " + id + " is closed.";
     }
 }

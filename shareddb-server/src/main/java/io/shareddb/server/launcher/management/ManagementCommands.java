@@ -3,41 +3,45 @@ package io.shareddb.server.launcher.management;
 import java.util.List;
 import picocli.CommandLine;
 
-/** The commands of this package, in the order of the help. Stateless. */
+/** Registers the commands of this package. */
 public final class ManagementCommands {
     private ManagementCommands() {}
 
-    /** Makes them commands of {@code shareddb}. */
-    public static void addTo(CommandLine shareddb) {
+    /**
+     * Adds the commands to {@code shareddb}.
+     *
+     * @param recover the last verb of {@code cluster}, which works on local files instead of the API
+     */
+    public static void addTo(CommandLine shareddb, CommandLine recover) {
         List.of(
                         new StatusCommand(),
-                        new NodesCommand(),
-                        new SwitchoverCommand(),
-                        new SwitchoverCommand.Transfer(),
-                        new DrainCommand(),
-                        new ResumeCommand(),
-                        new AddCommand(),
-                        new RemoveCommand(),
-                        new ReseedCommand(),
-                        new CheckCommand(),
-                        new OperationsCommand(),
-                        new CancelCommand(),
-                        new ConfigCommand(),
-                        new CommandLine(new QueryCommand())
-                                .setUnmatchedOptionsArePositionalParams(true), // SQL may begin with a comment
-                        new SessionsCommand(),
-                        new KillCommand(),
-                        new StatementsCommand(),
-                        new LogCommand(),
-                        new RevertCommand(),
-                        new BackupCommand(),
-                        new RestoreCommand(),
-                        new BranchCommand(),
-                        new ChangesCommand(),
-                        new EventsCommand(),
-                        new AuditCommand(),
-                        new SecretCommand(),
-                        new TokenCommand(),
+                        // SQL may begin with a comment, which looks like an option.
+                        new CommandLine(new QueryCommand()).setUnmatchedOptionsArePositionalParams(true),
+                        CommandGroup.of(
+                                "cluster",
+                                "Change the leader, check, restore or recover the cluster.",
+                                new SwitchoverCommand(),
+                                new CheckCommand(),
+                                new RestoreCommand(),
+                                recover),
+                        NodeCommands.group(),
+                        SettingCommands.group(),
+                        OperationCommands.group(),
+                        CommandGroup.of("event", "List the events of the cluster.", new EventsCommand()),
+                        CommandGroup.of(
+                                "session",
+                                "List and kill the sessions of database clients.",
+                                new SessionsCommand(),
+                                new KillCommand()),
+                        CommandGroup.of(
+                                "statement", "Find the statements that take the most time.", new StatementsCommand()),
+                        TransactionCommands.group(),
+                        CommandGroup.of("change", "Read the change stream.", new ChangeStreamCommand()),
+                        BranchCommands.group(),
+                        BackupCommands.group(),
+                        AuditCommands.group(),
+                        SecretCommands.group(),
+                        TokenCommands.group(),
                         new SupportBundleCommand(),
                         new CompletionCommand())
                 .forEach(shareddb::addSubcommand);

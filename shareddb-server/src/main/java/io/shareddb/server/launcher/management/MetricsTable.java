@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** What {@code GET /v1/metrics} answers: a row for each time, a column for each series. Stateless. */
+/** Prints the response of {@code GET /v1/metrics} with a row for each time and a column for each series. */
 final class MetricsTable {
     private MetricsTable() {}
 

@@ -12,9 +12,9 @@ import io.shareddb.server.launcher.terminal.Terminal;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Follows an operation to its end, past changes of leader and nodes that come and go. One thread. */
+/** Polls an operation until it ends, also across a failover. Not thread-safe. */
 final class OperationWatch {
-    private static final long LOOK_MILLIS = 250;
+    private static final long POLL_MILLIS = 250;
     private static final Duration SILENCE = Duration.ofSeconds(60);
 
     private final ManagementClient cluster;
@@ -26,10 +26,10 @@ final class OperationWatch {
     }
 
     /**
-     * Blocks.
+     * Blocks until the operation has succeeded.
      *
-     * @return the operation, which is done
-     * @throws CommandException if it failed, was cancelled, or nobody can tell
+     * @return the finished operation
+     * @throws CommandException if the operation failed or was cancelled, or its state is unknown
      */
     JsonNode awaitDone(JsonNode started) throws InterruptedException {
         Progress progress = new Progress(terminal);
@@ -42,14 +42,16 @@ final class OperationWatch {
                         operation.path("percent").asInt(-1),
                         operation.path("phase").asText(),
                         operation.path("secondsLeft").asDouble());
-                TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 try {
-                    operation = look(id);
+                    operation = poll(id);
                     seen = System.nanoTime();
                 } catch (UnreachableException | ApiException e) {
                     if (System.nanoTime() - seen > SILENCE.toNanos()) {
                         throw new CommandException(
-                                ExitCodes.FAILED, id + " may still go on, but nobody can tell: " + e.getMessage());
+                                ExitCodes.FAILED,
+                                "cannot get the state of operation " + id + ", which may still be running: "
+                                        + e.getMessage());
                     }
                 }
             }
@@ -59,7 +61,7 @@ final class OperationWatch {
         return result(operation);
     }
 
-    private JsonNode look(String id) throws InterruptedException {
+    private JsonNode poll(String id) throws InterruptedException {
         JsonNode answer = cluster.call(ApiRequest.get("/v1/operations/" + ApiRequest.encode(id)));
         return answer.path("operation").isObject() ? answer.path("operation") : answer;
     }

@@ -7,6 +7,7 @@ import io.shareddb.server.client.ApiRequest;
 import io.shareddb.server.client.ManagementClient;
 import io.shareddb.server.launcher.terminal.CommandException;
 import io.shareddb.server.launcher.terminal.ExitCodes;
+import io.shareddb.server.launcher.terminal.IoErrors;
 import io.shareddb.server.launcher.terminal.Output;
 import io.shareddb.server.launcher.terminal.OutputFormat;
 import io.shareddb.server.launcher.terminal.Terminal;
@@ -28,8 +29,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "query",
         description = {
-            "Executes one statement and prints its rows.",
-            "On a terminal as a table, else with tabs. It only reads unless --write is given. For scripts of many statements, and for sessions, use a MySQL client on any node's MySQL port."
+            "Run one SQL statement and print the result.",
+            "The statement is read-only unless you add --write. The default format is a table on a"
+                    + " terminal, and tab-separated values otherwise. For scripts and transactions, connect a"
+                    + " MySQL client to the client port of any node."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -37,38 +40,41 @@ import picocli.CommandLine.Parameters;
             "  shareddb query --output csv < report.sql > report.csv"
         })
 final class QueryCommand extends ClusterCommand {
-    private static final Duration FIRST_ROW = Duration.ofSeconds(10); // beyond what the database is given
+    private static final Duration FIRST_ROW = Duration.ofSeconds(10); // in addition to the statement's time limit
 
-    @Parameters(arity = "0..1", paramLabel = "SQL", description = "The statement. Default: what standard input has.")
+    @Parameters(arity = "0..1", paramLabel = "SQL", description = "The statement. Default: standard input.")
     private @Nullable String sql;
 
     @Option(
             names = {"-p", "--parameter"},
             paramLabel = "NAME=VALUE",
-            description =
-                    "What :NAME in the statement stands for, as text; NAME:=JSON for numbers, null and lists: -p 'ids:=[1,2]'."
-                            + " May be repeated.")
+            description = "The text value of :NAME in the statement. Use NAME:=JSON for a number, null or a list,"
+                    + " as in -p 'ids:=[1,2]'. You can repeat this option.")
     private Map<String, String> parameters = new LinkedHashMap<>();
 
     @Option(
             names = {"-D", "--database"},
             paramLabel = "NAME",
-            description = "Default database.")
+            description = "The default database.")
     private @Nullable String database;
 
-    @Option(names = "--write", description = "Allow it to change data.")
+    @Option(names = "--write", description = "Allow the statement to change data.")
     private boolean write;
 
-    @Option(names = "--at", paramLabel = "SEQ|TIME|BACKUP", description = "Read that state of the past.")
+    @Option(
+            names = "--at",
+            paramLabel = "SEQ|TIME|BACKUP",
+            description = "Read the data as it was at this transaction, time or backup.")
     private @Nullable String atSeq;
 
     @Option(
             names = "--consistency",
             paramLabel = "LEVEL",
-            description = "How fresh the rows are: eventual, session, node or strong. Default: the cluster's setting.")
+            description = "The read consistency: eventual, session, node or strong. Default: the READ_CONSISTENCY"
+                    + " setting.")
     private @Nullable String consistency;
 
-    @Option(names = "--limit", paramLabel = "ROWS", description = "Print that many at most. Default: all.")
+    @Option(names = "--limit", paramLabel = "ROWS", description = "The maximum number of rows. Default: no limit.")
     private int limit;
 
     @Option(
@@ -76,7 +82,7 @@ final class QueryCommand extends ClusterCommand {
             paramLabel = "SECONDS",
             defaultValue = "60",
             showDefaultValue = Visibility.ALWAYS,
-            description = "How long the statement may take.")
+            description = "The time limit for the statement.")
     private int timeoutSeconds;
 
     @Override
@@ -104,12 +110,11 @@ final class QueryCommand extends ClusterCommand {
             return ExitCodes.OK;
         } catch (ApiException e) {
             if (e.code().equals("read-only")) {
-                throw new CommandException(
-                        ExitCodes.REFUSED, "this statement may change something (expected: --write, if it should)");
+                throw new CommandException(ExitCodes.REFUSED, "the statement is not read-only. Add --write to run it.");
             }
             throw e;
         } catch (IOException e) {
-            throw new CommandException(ExitCodes.FAILED, "the result broke off: " + e.getMessage());
+            throw new CommandException(ExitCodes.FAILED, "the result is incomplete: " + IoErrors.describe(e));
         }
     }
 

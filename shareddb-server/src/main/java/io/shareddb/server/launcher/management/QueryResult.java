@@ -19,10 +19,8 @@ import java.util.Set;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Prints what {@code POST /v1/query} streams, while it does: a line with the columns, one for each row, and one that
- * says how it ended, without which rows are missing. One thread, one use.
- */
+/** Prints the streamed response of {@code POST /v1/query}. The response has a line with the columns, a line for each
+ * row, and a final line that proves it complete. Each instance prints one response. */
 final class QueryResult {
     private static final Set<ColumnForm> NUMERIC =
             EnumSet.of(ColumnForm.INTEGER, ColumnForm.DECIMAL, ColumnForm.FLOAT, ColumnForm.BIT);
@@ -56,7 +54,7 @@ final class QueryResult {
             output.terminal().print(summary(end));
         }
         if (end.path("truncated").asBoolean()) {
-            output.terminal().message("There are more rows.");
+            output.terminal().message("The result has more rows than the limit allows.");
         }
     }
 
@@ -80,7 +78,7 @@ final class QueryResult {
         if (value.isNull()) {
             return null;
         }
-        if (value.isObject()) { // text that is none
+        if (value.isObject()) { // bytes that are not valid text
             return hexadecimal(value.path("base64").asText());
         }
         return form == ColumnForm.BINARY ? hexadecimal(value.asText()) : value.asText();
@@ -107,7 +105,7 @@ final class QueryResult {
     private static String next(BufferedReader lines) throws IOException {
         String line = lines.readLine();
         if (line == null) {
-            throw new EOFException("rows are missing");
+            throw new EOFException("the connection closed before the last row");
         }
         return line;
     }

@@ -8,22 +8,23 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb remove}. */
+/** {@code shareddb node remove}. */
 @Command(
         name = "remove",
         description = {
-            "Removes a node from the cluster, for good.",
-            "It may run or not. If it leads, another node leads first. It stops serving; to come back as a new node it needs an empty"
-                    + " data directory."
+            "Remove a node from the cluster permanently.",
+            "The node may be running or down. If it is the leader, the cluster performs a"
+                    + " switchover first. A removed node stops serving clients, and can rejoin only with an"
+                    + " empty data directory."
         })
 final class RemoveCommand extends ChangeCommand {
-    @Parameters(paramLabel = "NODE", description = "Which one.")
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
     private String node = "";
 
     @Option(
             names = "--force",
-            description =
-                    "Also if too few of the other nodes live, so that the cluster does not write until more of them do.")
+            description = "Remove the node even if the remaining nodes have no quorum. Writes then stop until"
+                    + " enough nodes are up.")
     private boolean force;
 
     @Mixin
@@ -37,7 +38,7 @@ final class RemoveCommand extends ChangeCommand {
 
     @Override
     void confirm(Output output) {
-        confirmation.ask(output, "This removes " + node + " for good.");
+        confirmation.ask(output, "This permanently removes " + node + " from the cluster.");
     }
 
     @Override

@@ -7,15 +7,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb reseed}. */
+/** {@code shareddb node reseed}. */
 @Command(
         name = "reseed",
         description = {
-            "Deletes the data of a node and copies it again from another one.",
-            "Until that is done, the node answers no reads."
+            "Replace a node's data with a copy from another node.",
+            "The node serves no reads until the reseed is complete."
         })
 final class ReseedCommand extends ChangeCommand {
-    @Parameters(paramLabel = "NODE", description = "Which one.")
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
     private String node = "";
 
     @Mixin
@@ -38,6 +38,6 @@ final class ReseedCommand extends ChangeCommand {
 
     @Override
     String sentence(JsonNode result) {
-        return node + " has a new copy of the data";
+        return node + " is reseeded";
     }
 }

@@ -12,12 +12,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code shareddb restore}. */
+/** {@code shareddb cluster restore}. */
 @Command(
         name = "restore",
         description = {
-            "Gives the database the state of a transaction, a time or a backup.",
-            "Nothing is erased: the restore can be undone in the same way. Look at it first with --preview."
+            "Restore the data to a transaction, a time or a backup.",
+            "A restore keeps the transaction history, so a second restore can reverse it. Use"
+                    + " --dry-run first to see the rows that would change."
         })
 final class RestoreCommand extends ChangeCommand {
     private static final List<Column> COLUMNS = List.of(
@@ -31,10 +32,14 @@ final class RestoreCommand extends ChangeCommand {
             names = "--at",
             required = true,
             paramLabel = "SEQ|TIME|BACKUP",
-            description = "A sequence number, a time such as 2026-12-01T10:00Z, or a backup.")
+            description = "A sequence number, a time such as 2026-12-01T10:00Z, or the ID or name of a backup.")
     private String at = "";
 
-    @Option(names = "--only", split = ",", paramLabel = "DATABASE[.TABLE]", description = "Restore only these.")
+    @Option(
+            names = "--table",
+            split = ",",
+            paramLabel = "DATABASE[.TABLE]",
+            description = "Restore only these databases or tables.")
     private List<String> only = new ArrayList<>();
 
     @Mixin
@@ -42,11 +47,11 @@ final class RestoreCommand extends ChangeCommand {
 
     @Override
     ApiRequest request() {
-        boolean seq = at.matches("\\d+");
-        return seq || at.matches("\\d{4}-.*:.*")
+        boolean seq = isSeq();
+        return seq || isTime()
                 ? ApiRequest.change(
                         "POST", "/v1/restore", Map.of(seq ? "toSeq" : "toTime", Figures.withZone(at), "only", only))
-                : ApiRequest.change("POST", BackupCommand.path(at) + "/restore", Map.of("only", only));
+                : ApiRequest.change("POST", BackupCommands.path(at) + "/restore", Map.of("only", only));
     }
 
     @Override
@@ -58,8 +63,8 @@ final class RestoreCommand extends ChangeCommand {
     void confirm(Output output) {
         confirmation.ask(
                 output,
-                "This gives " + (only.isEmpty() ? "the database" : String.join(", ", only)) + " the state of " + at
-                        + ".");
+                "This restores " + (only.isEmpty() ? "all data" : "the data of " + String.join(", ", only)) + " to "
+                        + target() + ".");
     }
 
     @Override
@@ -77,7 +82,7 @@ final class RestoreCommand extends ChangeCommand {
                     .forEach(row -> lines.add("  " + shown(row.path("before")) + " -> " + shown(row.path("after"))));
         }
         preview.path("definitions").forEach(definition -> lines.add(definition.asText()));
-        lines.add("Applying it takes about " + Figures.seconds(preview.path("seconds")) + ".");
+        lines.add("The restore will take about " + Figures.seconds(preview.path("seconds")) + ".");
         lines.forEach(line -> output.terminal().print(line.replaceAll("\\p{Cc}", "?")));
     }
 
@@ -88,9 +93,26 @@ final class RestoreCommand extends ChangeCommand {
     @Override
     String sentence(JsonNode result) {
         if (result.path("tables").isEmpty() && result.path("definitions").isEmpty()) {
-            return "nothing differed";
+            return "The data already matches " + target() + ", so nothing was changed.";
         }
-        return "restored as of transaction " + result.path("seq").asText() + ". To undo it: shareddb restore --at "
-                + result.path("undoSeq").asText() + (only.isEmpty() ? "" : " --only " + String.join(",", only));
+        return "Restored the data to " + target() + ". The restore was committed as transaction "
+                + result.path("seq").asText() + "." + System.lineSeparator()
+                + "To reverse it, run: shareddb cluster restore --at "
+                + result.path("undoSeq").asText() + (only.isEmpty() ? "" : " --table " + String.join(",", only));
+    }
+
+    private boolean isSeq() {
+        return at.matches("\\d+");
+    }
+
+    private boolean isTime() {
+        return at.matches("\\d{4}-.*:.*");
+    }
+
+    private String target() {
+        if (isSeq()) {
+            return "its state after transaction " + at;
+        }
+        return (isTime() ? "its state at " : "its state in backup ") + at;
     }
 }

@@ -5,10 +5,10 @@ import io.shareddb.server.client.ApiRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb resume}. */
-@Command(name = "resume", description = "Lets a node that was drained lead again.")
+/** {@code shareddb node resume}. */
+@Command(name = "resume", description = "Return a drained node to normal service.")
 final class ResumeCommand extends ChangeCommand {
-    @Parameters(paramLabel = "NODE", description = "Which one.")
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
     private String node = "";
 
     @Override
@@ -18,6 +18,6 @@ final class ResumeCommand extends ChangeCommand {
 
     @Override
     String sentence(JsonNode result) {
-        return node + " may lead again";
+        return node + " is resumed";
     }
 }

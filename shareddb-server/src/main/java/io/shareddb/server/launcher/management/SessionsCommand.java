@@ -10,8 +10,8 @@ import io.shareddb.server.launcher.terminal.Output;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code shareddb sessions}. */
-@Command(name = "sessions", description = "Shows the sessions of database clients on all nodes, and what they are at.")
+/** {@code shareddb session list}. */
+@Command(name = "list", description = "List the sessions on all nodes with their current statements.")
 final class SessionsCommand extends ClusterCommand {
     private static final List<Column> COLUMNS = List.of(
             Column.of("ID", "/id"),
@@ -20,7 +20,7 @@ final class SessionsCommand extends ClusterCommand {
             Column.of("NODE", "/node"),
             Column.of("DATABASE", "/database"),
             Column.of("STATE", "/state"),
-            Column.of("FOR", "/seconds").as(Figures::seconds),
+            Column.of("TIME", "/seconds").as(Figures::seconds),
             Column.of("BLOCKED BY", "/blockedBy"),
             Column.of("STATEMENT", "/statement"));
 

@@ -12,10 +12,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
-/** {@code shareddb statements}. */
+/** {@code shareddb statement list}. */
 @Command(
-        name = "statements",
-        description = "Shows which kinds of statements took the most time, without their values; or the slowest ones.")
+        name = "list",
+        description = {
+            "List the statements that took the most time in total.",
+            "Statements that differ only in their values count as one."
+        })
 final class StatementsCommand extends ClusterCommand {
     private static final List<Column> KINDS = List.of(
             Column.of("COUNT", "/count"),
@@ -27,7 +30,7 @@ final class StatementsCommand extends ClusterCommand {
             Column.of("STATEMENT", "/text"));
     private static final List<Column> SLOW = List.of(
             Column.of("AT", "/at").as(Figures::time),
-            Column.of("TOOK", "/millis").as(Figures::millis),
+            Column.of("DURATION", "/millis").as(Figures::millis),
             Column.of("USER", "/user"),
             Column.of("NODE", "/node"),
             Column.of("ROWS READ", "/rowsRead"),
@@ -39,10 +42,10 @@ final class StatementsCommand extends ClusterCommand {
             paramLabel = "PERIOD",
             defaultValue = "1h",
             showDefaultValue = Visibility.ALWAYS,
-            description = "How far back to look: 15m, 1h, 7d.")
+            description = "The period to cover, such as 15m, 1h or 7d.")
     private String since = "";
 
-    @Option(names = "--slow", description = "Single statements that were slow.")
+    @Option(names = "--slow", description = "List individual slow statements instead.")
     private boolean slow;
 
     @Override

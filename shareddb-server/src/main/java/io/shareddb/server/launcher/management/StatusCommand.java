@@ -13,15 +13,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code shareddb status}. */
-@Command(name = "status", description = "Shows how the cluster is: in one sentence, and node by node.")
+@Command(
+        name = "status",
+        description = {
+            "Show the health of the cluster and of each node.",
+            "The exit code is 6 if the cluster has no leader."
+        })
 final class StatusCommand extends ClusterCommand {
-    @Option(names = "--watch", description = "Show it anew every second, until Ctrl-C.")
-    private boolean watch;
+    @Option(
+            names = {"-f", "--follow"},
+            description = "Refresh the status every second until you press Ctrl-C.")
+    private boolean follow;
 
     @Option(
             names = "--history",
             paramLabel = "PERIOD",
-            description = "Show how its figures were over that time: 1h, 7d.")
+            description = "Show the throughput, latency and lag over a period, such as 1h or 7d.")
     private @Nullable String history;
 
     @Override
@@ -30,11 +37,11 @@ final class StatusCommand extends ClusterCommand {
             MetricsTable.print(cluster.call(ApiRequest.get("/v1/metrics").with("range", history)), output);
             return ExitCodes.OK;
         }
-        while (watch) {
+        while (follow) {
             String text;
             try {
                 text = ClusterSummary.of(cluster.call(ApiRequest.get("/v1/cluster")), output.terminal());
-            } catch (ApiException | UnreachableException e) { // it may come back
+            } catch (ApiException | UnreachableException e) { // the node may recover
                 text = String.valueOf(e.getMessage());
             }
             output.terminal().screen(text);
@@ -53,9 +60,9 @@ final class StatusCommand extends ClusterCommand {
     private static void printCoverage(ManagementClient cluster, Output output) throws InterruptedException {
         String text;
         try {
-            text = BackupCommand.summary(cluster.call(ApiRequest.get("/v1/backups")));
+            text = BackupCommands.summary(cluster.call(ApiRequest.get("/v1/backups")));
         } catch (ApiException | UnreachableException e) {
-            text = "The backups are not known: " + e.getMessage();
+            text = "Cannot list the backups: " + e.getMessage();
         }
         output.terminal().print(System.lineSeparator() + text);
     }

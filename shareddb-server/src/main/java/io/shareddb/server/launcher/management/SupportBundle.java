@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** The file of {@link SupportBundleCommand}: what cannot be had is named in it. One thread. */
+/** Writes the ZIP file of {@link SupportBundleCommand}, including a list of missing parts. Not thread-safe. */
 final class SupportBundle implements AutoCloseable {
     private final ZipOutputStream zip;
     private final ManagementClient cluster;
@@ -30,7 +30,7 @@ final class SupportBundle implements AutoCloseable {
     }
 
     /**
-     * What {@code path} answers; a missing node if that is an error.
+     * Adds and returns the response for {@code path}. Returns a missing node if the response is an error.
      *
      * @throws UnreachableException if there is no answer
      */

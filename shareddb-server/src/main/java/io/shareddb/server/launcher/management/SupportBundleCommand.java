@@ -25,9 +25,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "support-bundle",
         description = {
-            "Writes a file for a bug report.",
-            "In it: how the cluster is, settings, events and figures, and of each node the last messages, threads and versions.",
-            "It has no passwords, keys, secrets or rows. Logs name accounts, addresses and tables: look before you publish it."
+            "Collect diagnostics in a ZIP file for a bug report.",
+            "The file contains the status, settings, events and metrics of the cluster, and each"
+                    + " node's recent log messages, threads and versions.",
+            "The file contains no passwords, keys, secrets or rows. Log messages name accounts,"
+                    + " addresses and tables, so review the file before you publish it."
         })
 final class SupportBundleCommand extends ClusterCommand {
     private static final DateTimeFormatter TIME =
@@ -36,15 +38,14 @@ final class SupportBundleCommand extends ClusterCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "Where to write it. Default: shareddb-support-TIME.zip here.")
+            description = "The file to write. Default: shareddb-support-TIME.zip in the current directory.")
     private @Nullable Path file;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description =
-                    "Where to look for logs if no node answers: DATA_DIR, or the directory of a cluster that up made."
-                            + " Default: $DATA_DIR, ./data or ./shareddb-data.")
+            description = "The directory to read logs from if no node answers: a DATA_DIR, or the directory of"
+                    + " 'shareddb up'. Default: $DATA_DIR, ./data or ./shareddb-data.")
     private @Nullable Path directory;
 
     @Override
@@ -53,7 +54,7 @@ final class SupportBundleCommand extends ClusterCommand {
         try (SupportBundle bundle = new SupportBundle(Files.newOutputStream(target), cluster)) {
             try {
                 JsonNode nodes = bundle.add("cluster.json", "/v1/cluster").path("nodes");
-                bundle.add("config.json", "/v1/settings");
+                bundle.add("settings.json", "/v1/settings");
                 bundle.add("events.json", "/v1/events");
                 bundle.add("operations.json", "/v1/operations");
                 bundle.add("metrics.json", "/v1/metrics?range=1h");
@@ -62,7 +63,7 @@ final class SupportBundleCommand extends ClusterCommand {
                     bundle.addNode(node.path("id").asText());
                 }
             } catch (UnreachableException e) {
-                bundle.miss("the cluster", String.valueOf(e.getMessage()));
+                bundle.miss("The cluster status", String.valueOf(e.getMessage()));
                 for (NodeLayout node : NodeDirectories.of(directory).nodes()) {
                     bundle.addFiles(
                             node.directory().toAbsolutePath().getFileName().toString(),

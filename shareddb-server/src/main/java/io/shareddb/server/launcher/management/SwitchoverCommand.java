@@ -9,21 +9,23 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb switchover}. */
+/** {@code shareddb cluster switchover}. */
 @Command(
         name = "switchover",
         description = {
-            "Lets another node lead, and waits until it does.",
-            "Clients wait for a fraction of a second; those whose session holds something that only the former leader has, such as"
-                    + " temporary tables, are told."
+            "Make another node the leader.",
+            "The command waits until the new leader is ready. Clients pause for a fraction of a"
+                    + " second. A session gets an error if it had state that only the previous leader holds,"
+                    + " such as a temporary table."
         })
-class SwitchoverCommand extends ChangeCommand {
-    @Parameters(arity = "0..1", paramLabel = "NODE", description = "Which one. Default: the one that is best prepared.")
+final class SwitchoverCommand extends ChangeCommand {
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "NODE",
+            description = "The new leader. Default: the most suitable follower.")
     private @Nullable String node;
 
-    @Option(
-            names = "--force",
-            description = "Cut off what clients are at if they are at work without a break for three seconds.")
+    @Option(names = "--force", description = "Interrupt clients that are still busy after three seconds.")
     private boolean force;
 
     @Override
@@ -36,10 +38,6 @@ class SwitchoverCommand extends ChangeCommand {
 
     @Override
     String sentence(JsonNode result) {
-        return result.path("leader").asText(String.valueOf(node)) + " leads";
+        return result.path("leader").asText(String.valueOf(node)) + " is the leader";
     }
-
-    /** {@code shareddb transfer}: its former name. */
-    @Command(name = "transfer", hidden = true)
-    static final class Transfer extends SwitchoverCommand {}
 }

@@ -1,7 +1,5 @@
-/**
- * The commands that ask a cluster, one class each: what they take, which request that is, and what people see of the
- * answer. Start at {@link io.shareddb.server.launcher.management.ClusterCommand}.
- */
+/** The commands that call the API of a cluster. Each command turns its options into a request and prints the response.
+ * Start at {@link io.shareddb.server.launcher.management.ManagementCommands}. */
 @NullMarked
 package io.shareddb.server.launcher.management;
 

@@ -14,9 +14,9 @@ public final class Progress {
     /**
      * Shows it.
      *
-     * @param percent 0 to 100; less if nobody knows
+     * @param percent 0 to 100; negative if unknown
      * @param step what is done now
-     * @param secondsLeft less than 0 if nobody knows
+     * @param secondsLeft negative if unknown
      */
     public void show(int percent, String step, double secondsLeft) {
         String known = percent < 0 ? "" : percent + "% ";

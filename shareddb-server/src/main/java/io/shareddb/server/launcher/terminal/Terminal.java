@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Where a command writes, and whether people sit there. Thread-safe: a line at a time. */
 public final class Terminal {
-    /** Which of the descriptors 0, 1 and 2 are terminals; the start script knows, Java does not. */
+    /** The property in which the start script lists the descriptors (0, 1, 2) that are terminals. */
     private static final String DESCRIPTORS = "shareddb.terminal";
 
     private final PrintWriter out;
@@ -43,7 +43,7 @@ public final class Terminal {
                 .isPresent();
     }
 
-    /** What somebody types after {@code question}; empty if nobody is there. */
+    /** Prompts for a line of input. Returns empty without a terminal. */
     public Optional<String> ask(String question) {
         return console().map(console -> console.readLine("%s", question));
     }
@@ -67,7 +67,7 @@ public final class Terminal {
         return descriptors.contains("1");
     }
 
-    /** Whether people see its messages, so that a line can be written anew. */
+    /** Whether standard error is a terminal, on which a line can be overwritten. */
     public boolean watched() {
         return descriptors.contains("2");
     }
@@ -76,7 +76,7 @@ public final class Terminal {
         return out;
     }
 
-    /** Whether nobody reads the output any more, as behind {@code | head}. */
+    /** Whether the reader has closed the output, as with {@code | head}. */
     public boolean closed() {
         return out.checkError();
     }
@@ -86,7 +86,7 @@ public final class Terminal {
         out.flush();
     }
 
-    /** Shows {@code text} in place of the last one; below it where nobody looks. */
+    /** Shows {@code text} in place of the previous text, or appends it without a terminal. */
     public synchronized void screen(String text) {
         if (read()) { // home; each line up to its end, then the rest
             String lines = text.replace(System.lineSeparator(), "\u001b[K" + System.lineSeparator());
@@ -120,7 +120,7 @@ public final class Terminal {
         return colours && read() ? "\u001b[" + colour.code + "m" + text + "\u001b[0m" : text;
     }
 
-    /** What a colour means. */
+    /** The colours, by meaning. */
     public enum Colour {
         GOOD("32"),
         WARNING("33"),

@@ -1,5 +1,5 @@
 /**
- * What commands write, for people and for programs: tables, CSV, JSON, progress, exit codes. Knows neither clusters nor
+ * The output of the commands: tables, CSV, JSON, progress, exit codes. Knows neither clusters nor
  * HTTP. Start at {@link io.shareddb.server.launcher.terminal.Output}.
  */
 @NullMarked

@@ -11,64 +11,59 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb secret}. */
-@Command(
-        name = "secret",
-        description = "Shows which secrets the cluster keeps for applications.",
-        subcommands = {
-            SecretCommand.Listing.class,
-            SecretCommand.Get.class,
-            SecretCommand.Set.class,
-            SecretCommand.Delete.class
-        })
-final class SecretCommand extends ClusterCommand {
+/** The commands of {@code shareddb secret}. */
+final class SecretCommands {
     private static final List<Column> COLUMNS = List.of(
             Column.of("SECRET", "/name"),
             Column.of("VERSION", "/version"),
             Column.of("CHANGED", "/changedAt").as(Figures::time),
-            Column.of("BY", "/changedBy"),
+            Column.of("CHANGED BY", "/changedBy"),
             Column.of("READ", "/readAt").as(Figures::time),
-            Column.of("BY", "/readBy"));
+            Column.of("READ BY", "/readBy"));
+
+    private SecretCommands() {}
+
+    static CommandLine group() {
+        return CommandGroup.of(
+                "secret",
+                "Store and read secrets for applications.",
+                new Listing(),
+                new Get(),
+                new Set(),
+                new Delete());
+    }
 
     private static String path(String name) {
         return "/v1/secrets/" + ApiRequest.encode(name);
     }
 
-    private static int show(ManagementClient cluster, Output output) throws InterruptedException {
-        JsonNode answer = cluster.call(ApiRequest.get("/v1/secrets"));
-        output.list(answer, answer.path("items"), COLUMNS);
-        return ExitCodes.OK;
-    }
-
-    @Override
-    int run(ManagementClient cluster, Output output) throws InterruptedException {
-        return show(cluster, output);
-    }
-
     /** {@code shareddb secret list}. */
-    @Command(name = "list", description = "Shows them, without their values.")
+    @Command(name = "list", description = "List the secrets without their values.")
     static final class Listing extends ClusterCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            return show(cluster, output);
+            JsonNode answer = cluster.call(ApiRequest.get("/v1/secrets"));
+            output.list(answer, answer.path("items"), COLUMNS);
+            return ExitCodes.OK;
         }
     }
 
     /** {@code shareddb secret get}. */
-    @Command(name = "get", description = "Prints the value of a secret.")
+    @Command(name = "get", description = "Print the value of a secret.")
     static final class Get extends ClusterCommand {
-        @Parameters(paramLabel = "SECRET", description = "Its name.")
+        @Parameters(paramLabel = "SECRET", description = "The name of the secret.")
         private String name = "";
 
         @Option(
-                names = "--from",
+                names = "--version",
                 paramLabel = "VERSION",
-                description = "An earlier version of it. Default: the newest.")
+                description = "The version to print. Default: the latest version.")
         private @Nullable Integer version;
 
         @Override
@@ -83,11 +78,12 @@ final class SecretCommand extends ClusterCommand {
     @Command(
             name = "set",
             description = {
-                "Keeps a value, which is read from standard input or asked for at the terminal: shareddb secret set NAME < FILE.",
-                "One end of line at its end does not count."
+                "Store a secret.",
+                "The command prompts for the value on a terminal. Otherwise, it reads standard input"
+                        + " and removes one trailing line break."
             })
     static final class Set extends ClusterCommand {
-        @Parameters(paramLabel = "SECRET", description = "Its name.")
+        @Parameters(paramLabel = "SECRET", description = "The name of the secret.")
         private String name = "";
 
         @Override
@@ -96,15 +92,15 @@ final class SecretCommand extends ClusterCommand {
                     ? output.terminal().password("Value of " + name + ": ").orElse("")
                     : StandardInput.text().replaceFirst("\r?\n$", "");
             JsonNode answer = cluster.call(ApiRequest.change("PUT", path(name), Map.of("value", value)));
-            output.answer(answer, name + " is kept");
+            output.answer(answer, name + " is saved");
             return ExitCodes.OK;
         }
     }
 
     /** {@code shareddb secret delete}. */
-    @Command(name = "delete", description = "Forgets a secret.")
+    @Command(name = "delete", description = "Delete a secret.")
     static final class Delete extends ChangeCommand {
-        @Parameters(paramLabel = "SECRET", description = "Its name.")
+        @Parameters(paramLabel = "SECRET", description = "The name of the secret.")
         private String name = "";
 
         @Mixin
@@ -117,7 +113,7 @@ final class SecretCommand extends ClusterCommand {
 
         @Override
         void confirm(Output output) {
-            confirmation.ask(output, "This deletes the secret " + name + " for good.");
+            confirmation.ask(output, "This permanently deletes the secret " + name + ".");
         }
 
         @Override

@@ -13,30 +13,33 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb config}. */
-@Command(
-        name = "config",
-        description = "Shows the settings of the cluster, and changes those that can change while it runs.",
-        subcommands = {
-            ConfigCommand.Get.class,
-            ConfigCommand.Set.class,
-            ConfigCommand.Reset.class,
-            ConfigCommand.Access.class,
-            ConfigCommand.CheckAddress.class
-        })
-final class ConfigCommand extends ClusterCommand {
+/** The commands of {@code shareddb setting}. */
+final class SettingCommands {
     private static final List<Column> COLUMNS = List.of(
             Column.of("SETTING", "/name"),
             Column.of("VALUE", "/value"),
             Column.of("DEFAULT", "/default"),
             Column.of("SOURCE", "/source"),
-            Column.of("RESTART", "/restart").as(Figures::yes),
-            Column.of("MEANING", "/description"));
+            Column.of("NEEDS RESTART", "/restart").as(Figures::yes),
+            Column.of("DESCRIPTION", "/description"));
+
+    private SettingCommands() {}
+
+    static CommandLine group() {
+        return CommandGroup.of(
+                "setting",
+                "List and change the settings of a running cluster.",
+                new Listing(),
+                new Set(),
+                new Reset(),
+                new Access(),
+                new CheckAddress());
+    }
 
     private static List<JsonNode> settings(JsonNode answer) {
         List<JsonNode> settings = new ArrayList<>();
@@ -44,35 +47,33 @@ final class ConfigCommand extends ClusterCommand {
         return settings;
     }
 
-    @Override
-    int run(ManagementClient cluster, Output output) throws InterruptedException {
-        JsonNode answer = cluster.call(ApiRequest.get("/v1/settings"));
-        output.list(answer, settings(answer), COLUMNS);
-        return ExitCodes.OK;
-    }
-
-    /** {@code shareddb config get}. */
-    @Command(name = "get", description = "Prints the value of one setting.")
-    static final class Get extends ClusterCommand {
-        @Parameters(paramLabel = "SETTING", description = "Its name.")
-        private String name = "";
+    /** {@code shareddb setting list}. */
+    @Command(name = "list", description = "List the settings with their values and sources.")
+    static final class Listing extends ClusterCommand {
+        @Parameters(arity = "0..1", paramLabel = "SETTING", description = "List only the setting with this name.")
+        private @Nullable String name;
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            Optional<JsonNode> setting = settings(cluster.call(ApiRequest.get("/v1/settings"))).stream()
-                    .filter(one -> one.path("name").asText().equalsIgnoreCase(name))
-                    .findFirst();
-            JsonNode found = setting.orElseThrow(() ->
-                    new CommandException(ExitCodes.REFUSED, name + " (expected: a setting, see shareddb config)"));
-            output.answer(found, found.path("value").asText());
+            JsonNode answer = cluster.call(ApiRequest.get("/v1/settings"));
+            if (name == null) {
+                output.list(answer, settings(answer), COLUMNS);
+                return ExitCodes.OK;
+            }
+            JsonNode found = settings(answer).stream()
+                    .filter(setting -> setting.path("name").asText().equalsIgnoreCase(name))
+                    .findFirst()
+                    .orElseThrow(() -> new CommandException(
+                            ExitCodes.REFUSED, name + " (expected: a name from 'shareddb setting list')"));
+            output.list(found, List.of(found), COLUMNS);
             return ExitCodes.OK;
         }
     }
 
-    /** {@code shareddb config set}. */
-    @Command(name = "set", description = "Changes settings on all nodes at once.")
+    /** {@code shareddb setting set}. */
+    @Command(name = "set", description = "Change settings on all nodes without a restart.")
     static final class Set extends ChangeCommand {
-        @Parameters(arity = "1..*", paramLabel = "SETTING=VALUE", description = "What to change.")
+        @Parameters(arity = "1..*", paramLabel = "SETTING=VALUE", description = "The settings and their new values.")
         private Map<String, String> values = new LinkedHashMap<>();
 
         @Override
@@ -86,10 +87,10 @@ final class ConfigCommand extends ClusterCommand {
         }
     }
 
-    /** {@code shareddb config reset}. */
-    @Command(name = "reset", description = "Goes back to what each node was started with.")
+    /** {@code shareddb setting reset}. */
+    @Command(name = "reset", description = "Reset settings to the values that each node was started with.")
     static final class Reset extends ChangeCommand {
-        @Parameters(arity = "1..*", paramLabel = "SETTING", description = "Which ones.")
+        @Parameters(arity = "1..*", paramLabel = "SETTING", description = "The names of the settings.")
         private List<String> names = List.of();
 
         @Override
@@ -101,15 +102,17 @@ final class ConfigCommand extends ClusterCommand {
 
         @Override
         String sentence(JsonNode result) {
-            return String.join(", ", names) + (names.size() == 1 ? " is" : " are") + " as each node was started";
+            return String.join(", ", names) + (names.size() == 1 ? " is" : " are") + " reset";
         }
     }
 
-    /** {@code shareddb config access}. */
-    @Command(name = "access", description = "Shows which addresses may connect, and the certificates in use.")
+    /** {@code shareddb setting access}. */
+    @Command(name = "access", description = "List the addresses that may connect, and the certificates in use.")
     static final class Access extends ClusterCommand {
         private static final List<Column> RULES = List.of(
-                Column.of("ADDRESS", "/address"), Column.of("PORTS", "/ports"), Column.of("MEANING", "/description"));
+                Column.of("ADDRESS", "/address"),
+                Column.of("PORTS", "/ports"),
+                Column.of("DESCRIPTION", "/description"));
         private static final List<Column> CERTIFICATES = List.of(
                 Column.of("CERTIFICATE", "/name"),
                 Column.of("ISSUER", "/issuer"),
@@ -124,12 +127,10 @@ final class ConfigCommand extends ClusterCommand {
         }
     }
 
-    /** {@code shareddb config check-address}. */
-    @Command(
-            name = "check-address",
-            description = "Tells whether clients at an address may connect, and by which rule.")
+    /** {@code shareddb setting check-address}. */
+    @Command(name = "check-address", description = "Show whether a client address may connect, and which rule applies.")
     static final class CheckAddress extends ClusterCommand {
-        @Parameters(paramLabel = "ADDRESS", description = "For example 10.0.4.31.")
+        @Parameters(paramLabel = "ADDRESS", description = "An IP address, such as 10.0.4.31.")
         private String address = "";
 
         @Override
@@ -141,7 +142,7 @@ final class ConfigCommand extends ClusterCommand {
                     answer,
                     ports.isEmpty()
                             ? address + " may not connect"
-                            : address + " may connect to " + String.join(", ", ports) + " by the rule "
+                            : address + " may connect to " + String.join(", ", ports) + " because of the rule "
                                     + answer.path("rule").asText());
             return ports.isEmpty() ? ExitCodes.REFUSED : ExitCodes.OK;
         }

@@ -27,27 +27,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb backup}. */
-@Command(
-        name = "backup",
-        description = "Shows the backups, and how far back the database can be restored.",
-        subcommands = {
-            BackupCommand.Listing.class,
-            BackupCommand.Create.class,
-            BackupCommand.Verify.class,
-            BackupCommand.Delete.class,
-            BackupCommand.Download.class,
-            BackupCommand.Upload.class,
-            BackupCommand.Schedule.class
-        })
-final class BackupCommand extends ClusterCommand {
+/** The commands of {@code shareddb backup}. */
+final class BackupCommands {
     private static final String ALL = "/v1/backups";
-    private static final String WHICH = "Its id, or its name if no other has it.";
+    private static final String WHICH = "The ID of the backup, or its name if the name is unique.";
     private static final List<Column> COLUMNS = List.of(
             Column.of("ID", "/id"),
             Column.of("NAME", "/name"),
@@ -55,32 +44,44 @@ final class BackupCommand extends ClusterCommand {
             Column.of("SEQ", "/seq"),
             Column.of("SIZE", "/bytes").as(Figures::bytes),
             Column.of("VERIFIED", "/verification/state"),
-            Column.of("KEPT ON", "/locations").as(BackupCommand::joined));
+            Column.of("LOCATIONS", "/locations").as(BackupCommands::joined));
 
-    @Override
-    int run(ManagementClient cluster, Output output) throws InterruptedException {
-        return new Listing().run(cluster, output);
+    private BackupCommands() {}
+
+    static CommandLine group() {
+        return CommandGroup.of(
+                "backup",
+                "Create, verify, transfer and schedule backups.",
+                new Listing(),
+                new Create(),
+                new Verify(),
+                new Delete(),
+                new Download(),
+                new Upload(),
+                new Schedule());
     }
 
     static String path(String backup) {
         return ALL + "/" + ApiRequest.encode(backup);
     }
 
-    /** How well the data is protected, in three sentences. */
+    /** Describes the range of point-in-time recovery, the last backup and the next one. */
     static String summary(JsonNode overview) {
         JsonNode coverage = overview.path("coverage");
         JsonNode next = overview.at("/schedule/next");
         return (coverage.isObject()
-                        ? "Restorable to any transaction since " + Figures.time(coverage.path("from")) + " (seq "
-                                + coverage.path("fromSeq").asText() + ")."
-                        : "No point in time can be restored: the log reaches back to no backup.")
+                        ? "Point-in-time recovery is possible back to " + Figures.time(coverage.path("from"))
+                                + " (transaction " + coverage.path("fromSeq").asText() + ")."
+                        : "Point-in-time recovery is not available: it needs a backup within the transaction history.")
                 + overview.path("items")
                         .valueStream()
                         .filter(item -> item.hasNonNull("seq"))
                         .findFirst()
                         .map(last -> " Last backup: " + Figures.time(last.path("at")) + ".")
-                        .orElse(" There is no backup.")
-                + (next.isTextual() ? " Next: " + Figures.time(next) + "." : " BACKUP_AT is off.");
+                        .orElse(" No backup exists.")
+                + (next.isTextual()
+                        ? " Next backup: " + Figures.time(next) + "."
+                        : " No backup is scheduled (BACKUP_AT is off).");
     }
 
     private static String joined(JsonNode texts) {
@@ -94,7 +95,7 @@ final class BackupCommand extends ClusterCommand {
     }
 
     /** {@code shareddb backup list}. */
-    @Command(name = "list", description = "Shows the backups of all nodes and of the bucket.")
+    @Command(name = "list", description = "List the backups on all nodes and in the bucket.")
     static final class Listing extends ClusterCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
@@ -109,15 +110,18 @@ final class BackupCommand extends ClusterCommand {
     }
 
     /** {@code shareddb backup create}. */
-    @Command(name = "create", description = "Makes a backup of all databases while writes go on.")
+    @Command(name = "create", description = "Back up all databases without blocking writes.")
     static final class Create extends ChangeCommand {
-        @Option(names = "--name", paramLabel = "NAME", description = "What it is for.")
+        @Option(names = "--name", paramLabel = "NAME", description = "A name for the backup.")
         private String name = "";
 
-        @Option(names = "--on", paramLabel = "NODE", description = "Who makes and keeps it. Default: a follower.")
+        @Option(
+                names = "--node",
+                paramLabel = "NODE",
+                description = "The node that creates and stores the backup. Default: a follower.")
         private String node = "";
 
-        @Option(names = "--verify", description = "Load it into a scratch engine afterwards, and check it.")
+        @Option(names = "--verify", description = "Verify the new backup in a scratch engine.")
         private boolean verify;
 
         @Override
@@ -132,14 +136,14 @@ final class BackupCommand extends ClusterCommand {
 
         @Override
         String sentence(JsonNode backup) {
-            return backup.path("id").asText() + " holds transaction "
+            return backup.path("id").asText() + " contains the data up to transaction "
                     + backup.path("seq").asText() + ": " + Figures.bytes(backup.path("bytes")) + " on "
                     + joined(backup.path("locations"));
         }
     }
 
     /** {@code shareddb backup verify}. */
-    @Command(name = "verify", description = "Loads a backup into a scratch engine and compares rows and checksums.")
+    @Command(name = "verify", description = "Verify the rows and checksums of a backup in a scratch engine.")
     static final class Verify extends ChangeCommand {
         @Parameters(paramLabel = "BACKUP", description = WHICH)
         private String backup = "";
@@ -161,7 +165,7 @@ final class BackupCommand extends ClusterCommand {
     }
 
     /** {@code shareddb backup delete}. */
-    @Command(name = "delete", description = "Erases a backup from its node and from the bucket.")
+    @Command(name = "delete", description = "Delete a backup from its node and from the bucket.")
     static final class Delete extends ChangeCommand {
         @Parameters(paramLabel = "BACKUP", description = WHICH)
         private String backup = "";
@@ -176,7 +180,7 @@ final class BackupCommand extends ClusterCommand {
 
         @Override
         void confirm(Output output) {
-            confirmation.ask(output, "The backup " + backup + " is erased for good.");
+            confirmation.ask(output, "This permanently deletes the backup " + backup + ".");
         }
 
         @Override
@@ -186,12 +190,18 @@ final class BackupCommand extends ClusterCommand {
     }
 
     /** {@code shareddb backup download}. */
-    @Command(name = "download", description = "Saves a backup's file. Run it again to resume.")
+    @Command(
+            name = "download",
+            description = {"Download the file of a backup.", "Run the command again to resume an interrupted download."
+            })
     static final class Download extends ClusterCommand {
         @Parameters(paramLabel = "BACKUP", description = WHICH)
         private String backup = "";
 
-        @Option(names = "--to", paramLabel = "PATH", description = "A file or a directory. Default: this directory.")
+        @Option(
+                names = "--to",
+                paramLabel = "PATH",
+                description = "The target file or directory. Default: the current directory.")
         private Path to = Path.of("");
 
         @Override
@@ -203,7 +213,8 @@ final class BackupCommand extends ClusterCommand {
             Path part = Path.of(target + ".part");
             if (Files.notExists(part)) {
                 Files.move(
-                        Files.createTempFile(part.toAbsolutePath().getParent(), "", ""), part); // for its owner alone
+                        Files.createTempFile(part.toAbsolutePath().getParent(), "", ""),
+                        part); // readable only by its owner
             }
             if (Files.size(part) < manifest.path("bytes").asLong()) {
                 try (InputStream in = cluster.stream(ApiRequest.get(path(backup) + "/file")
@@ -214,7 +225,9 @@ final class BackupCommand extends ClusterCommand {
             }
             if (!sha256(part).equals(manifest.path("sha256").asText())) {
                 Files.delete(part);
-                throw new IOException("the download does not match the manifest, and was deleted");
+                throw new IOException(
+                        "the downloaded file does not match the backup's checksum and was deleted. Run the"
+                                + " command again.");
             }
             Files.move(part, target, StandardCopyOption.REPLACE_EXISTING);
             output.answer(manifest, target.toString());
@@ -230,12 +243,23 @@ final class BackupCommand extends ClusterCommand {
     }
 
     /** {@code shareddb backup upload}. */
-    @Command(name = "upload", description = "Stores a dump and checks it in a scratch engine. Restores nothing.")
+    @Command(
+            name = "upload",
+            description = {
+                "Upload an SQL dump as a backup.",
+                "The node verifies the dump in a scratch engine. The data of the cluster does not"
+                        + " change until you run 'shareddb cluster restore'."
+            })
     static final class Upload extends ChangeCommand {
-        @Parameters(paramLabel = "FILE", description = "SQL; it may be compressed with gzip and encrypted with gpg.")
+        @Parameters(
+                paramLabel = "FILE",
+                description = "The SQL dump. It may be compressed with gzip and encrypted with gpg.")
         private Path file = Path.of("");
 
-        @Option(names = "--database", paramLabel = "NAME", description = "For a dump without USE.")
+        @Option(
+                names = "--database",
+                paramLabel = "NAME",
+                description = "The database for a dump that has no USE statement.")
         private @Nullable String database;
 
         @Override
@@ -246,7 +270,7 @@ final class BackupCommand extends ClusterCommand {
                         .with("database", database)
                         .within(Duration.ofDays(1));
             } catch (FileNotFoundException e) {
-                throw new CommandException(ExitCodes.USAGE, "there is no file " + file);
+                throw new CommandException(ExitCodes.USAGE, file + " (expected: a readable file)");
             }
         }
 
@@ -257,12 +281,15 @@ final class BackupCommand extends ClusterCommand {
     }
 
     /** {@code shareddb backup schedule}. */
-    @Command(name = "schedule", description = "Changes when backups are made, and how many of those are kept.")
+    @Command(name = "schedule", description = "Change the backup schedule and the retention.")
     static final class Schedule extends ChangeCommand {
-        @Option(names = "--at", paramLabel = "TIMES", description = "In UTC: 03:00, or 03:00,15:00; or off.")
+        @Option(
+                names = "--at",
+                paramLabel = "TIMES",
+                description = "The times of day in UTC, such as 03:00 or 03:00,15:00, or off.")
         private Optional<String> at = Optional.empty();
 
-        @Option(names = "--keep", paramLabel = "COUNT", description = "How many scheduled backups are kept.")
+        @Option(names = "--keep", paramLabel = "COUNT", description = "The number of scheduled backups to keep.")
         private Optional<Integer> keep = Optional.empty();
 
         @Option(
@@ -270,7 +297,7 @@ final class BackupCommand extends ClusterCommand {
                 arity = "0..1",
                 fallbackValue = "true",
                 paramLabel = "BOOLEAN",
-                description = "Whether each is verified.")
+                description = "Whether to verify each scheduled backup.")
         private Optional<Boolean> verify = Optional.empty();
 
         @Override
@@ -280,14 +307,14 @@ final class BackupCommand extends ClusterCommand {
             keep.ifPresent(value -> body.put("keep", value));
             verify.ifPresent(value -> body.put("verify", value));
             if (body.isEmpty()) {
-                throw new CommandException(ExitCodes.USAGE, "nothing to change (expected: --at, --keep or --verify)");
+                throw new CommandException(ExitCodes.USAGE, "no option was given (expected: --at, --keep or --verify)");
             }
             return ApiRequest.change("PUT", ALL + "/schedule", body);
         }
 
         @Override
         String sentence(JsonNode result) {
-            return "the schedule is saved";
+            return "The backup schedule is saved.";
         }
     }
 }

@@ -17,40 +17,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb audit}. */
-@Command(
-        name = "audit",
-        description = "Shows who changed what: the newest first.",
-        subcommands = {AuditCommand.Verify.class, AuditCommand.Export.class})
-final class AuditCommand extends ClusterCommand {
+/** The commands of {@code shareddb audit}. */
+final class AuditCommands {
     private static final List<Column> COLUMNS = List.of(
             Column.of("NUMBER", "/number"),
             Column.of("AT", "/at").as(Figures::time),
             Column.of("USER", "/user"),
-            Column.of("FROM", "/address"),
+            Column.of("ADDRESS", "/address"),
             Column.of("ACTION", "/action"),
             Column.of("RESULT", "/result"),
             Column.of("REASON", "/reason"),
             Column.of("REQUEST", "/request"));
 
-    @Option(
-            names = "--limit",
-            paramLabel = "ENTRIES",
-            defaultValue = "200",
-            showDefaultValue = Visibility.ALWAYS,
-            description = "How many at most.")
-    private int limit;
+    private AuditCommands() {}
 
-    @Override
-    int run(ManagementClient cluster, Output output) throws InterruptedException {
-        JsonNode answer = cluster.call(ApiRequest.get("/v1/audit").with("limit", limit));
-        output.list(answer, answer.path("items"), COLUMNS);
-        return ExitCodes.OK;
+    static CommandLine group() {
+        return CommandGroup.of(
+                "audit", "List, export and verify the audit log.", new Listing(), new Export(), new Verify());
     }
 
     private static Reader export(ManagementClient cluster) throws InterruptedException, IOException {
@@ -58,8 +47,27 @@ final class AuditCommand extends ClusterCommand {
                 cluster.stream(ApiRequest.get("/v1/audit/export").accepting("text/plain")), StandardCharsets.UTF_8);
     }
 
+    /** {@code shareddb audit list}. */
+    @Command(name = "list", description = "List the entries of the audit log, newest first.")
+    static final class Listing extends ClusterCommand {
+        @Option(
+                names = "--limit",
+                paramLabel = "ENTRIES",
+                defaultValue = "200",
+                showDefaultValue = Visibility.ALWAYS,
+                description = "The maximum number of entries.")
+        private int limit;
+
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            JsonNode answer = cluster.call(ApiRequest.get("/v1/audit").with("limit", limit));
+            output.list(answer, answer.path("items"), COLUMNS);
+            return ExitCodes.OK;
+        }
+    }
+
     /** {@code shareddb audit export}. */
-    @Command(name = "export", description = "Prints the whole log, to keep it elsewhere: shareddb audit export > FILE.")
+    @Command(name = "export", description = "Print the whole audit log, so that you can store it elsewhere.")
     static final class Export extends ClusterCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
@@ -74,28 +82,29 @@ final class AuditCommand extends ClusterCommand {
     @Command(
             name = "verify",
             description = {
-                "Proves that no entry was removed or altered.",
-                "The last hash proves that none is missing at the end: compare it with one that you have kept."
+                "Verify that no entry of the audit log was removed or altered.",
+                "To detect entries that are missing at the end, compare the last hash with a hash that"
+                        + " you saved earlier. The exit code is 9 if the verification fails."
             })
     static final class Verify extends ClusterCommand {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "FILE",
-                description = "What shareddb audit export printed; needs no cluster. Default: the cluster's log.")
+                description = "A file from 'shareddb audit export', which is verified without a cluster. Default: the"
+                        + " cluster's audit log.")
         private @Nullable Path file;
 
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
             AuditChain.Result result;
             try (Reader log = file == null ? export(cluster) : Files.newBufferedReader(file)) {
-                result = AuditChain.verify(log); // here, so that nobody has to trust the node
+                result = AuditChain.verify(log); // locally, so that the result does not depend on the node
             }
-            String whole =
-                    result.entries() + " entries are as they were written, the last one has the hash " + result.hash();
+            String whole = result.entries() + " entries are intact. The hash of the last entry is " + result.hash();
             output.answer(
                     ManagementClient.JSON.valueToTree(result),
                     result.problem() == null ? whole : whole + System.lineSeparator() + result.problem());
-            return result.problem() == null ? ExitCodes.OK : ExitCodes.FAILED;
+            return result.problem() == null ? ExitCodes.OK : ExitCodes.CHECK_FAILED;
         }
     }
 }

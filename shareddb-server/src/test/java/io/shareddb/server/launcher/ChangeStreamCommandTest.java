@@ -6,7 +6,7 @@ import io.shareddb.server.client.RecordedApi;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-class ChangesCommandTest {
+class ChangeStreamCommandTest {
     @Test
     void transactionThatBreaksOffIsCompletedFromAnotherNodeAndPrintedOnce() throws IOException {
         String request = "GET /v1/changes?from=7&follow=false";
@@ -23,7 +23,8 @@ class ChangesCommandTest {
         """;
         try (RecordedApi cutOff = new RecordedApi().on(request, 200, beginning).on(request, 403, "{}");
                 RecordedApi other = new RecordedApi().on(request, 200, beginning + "\ndata: {\"type\":\"end\"}\n\n")) {
-            var outcome = CommandLineTest.run("changes", "--from", "7", "--url", cutOff.url() + "," + other.url());
+            var outcome =
+                    CommandLineTest.run("change", "stream", "--since", "7", "--url", cutOff.url() + "," + other.url());
 
             assertThat(outcome.exitCode()).isZero();
             assertThat(outcome.out().lines()).containsExactly("7  begin", "7  insert  {\"id\":1}", "7  commit");

@@ -13,9 +13,14 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code shareddb changes}. */
-@Command(name = "changes", description = "Prints committed row changes in order, and goes on when a node fails.")
-final class ChangesCommand extends ClusterCommand {
+/** {@code shareddb change stream}. */
+@Command(
+        name = "stream",
+        description = {
+            "Print the committed row changes in commit order.",
+            "If a node fails, the command continues on the next node in --url and prints no change" + " twice."
+        })
+final class ChangeStreamCommand extends ClusterCommand {
     private static final List<Column> COLUMNS = List.of(
             Column.of("SEQ", "/seq").as(JsonNode::asText),
             Column.of("TYPE", "/type"),
@@ -27,18 +32,25 @@ final class ChangesCommand extends ClusterCommand {
             Column.of("SQL", "/sql"),
             Column.of("REASON", "/reason"));
 
-    @Option(names = "--from", paramLabel = "SEQ", description = "The first transaction. Default: follow from now on.")
+    @Option(
+            names = "--since",
+            paramLabel = "SEQ",
+            description = "The first transaction to print. Default: only new transactions, as with --follow.")
     private Optional<Long> from = Optional.empty();
 
-    @Option(names = "--to", paramLabel = "SEQ", description = "The last transaction.")
+    @Option(names = "--until", paramLabel = "SEQ", description = "The last transaction to print.")
     private Optional<Long> to = Optional.empty();
 
-    @Option(names = "--tables", paramLabel = "NAMES", description = "Only these, for example shop.orders,crm.*")
-    private Optional<String> tables = Optional.empty();
+    @Option(
+            names = "--table",
+            split = ",",
+            paramLabel = "DATABASE.TABLE",
+            description = "Print only the changes of these tables, such as shop.orders or crm.*.")
+    private List<String> tables = List.of();
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Wait for new transactions, until Ctrl-C.")
+            description = "Keep printing new transactions until you press Ctrl-C.")
     private boolean follow;
 
     @Override
@@ -46,13 +58,13 @@ final class ChangesCommand extends ClusterCommand {
         ApiRequest request = ApiRequest.get("/v1/changes")
                 .with("from", from.orElse(null))
                 .with("to", to.orElse(null))
-                .with("tables", tables.orElse(null))
+                .with("tables", tables.isEmpty() ? null : String.join(",", tables))
                 .with("follow", String.valueOf(follow || from.isEmpty()));
         new EventStream(cluster, request, "").follow(new Printer(output));
         return ExitCodes.OK;
     }
 
-    /** Prints each record once, although a transaction that broke off is sent again from its beginning. */
+    /** Prints each record once, although the node resends an interrupted transaction from its start. */
     private static final class Printer implements EventStream.Listener {
         private final Output output;
         private long received; // records of the open transaction
@@ -85,7 +97,7 @@ final class ChangesCommand extends ClusterCommand {
         @Override
         public void interrupted(String reason) {
             received = 0;
-            output.terminal().message(reason + "; asking again");
+            output.terminal().message(reason + "; reconnecting");
         }
     }
 }

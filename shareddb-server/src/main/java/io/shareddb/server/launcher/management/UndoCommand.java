@@ -9,23 +9,22 @@ import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb undo}. */
+/** {@code shareddb transaction undo}. */
 @Command(
         name = "undo",
-        aliases = "revert",
         description = {
-            "Takes one transaction back: a new transaction gives its rows their former values.",
-            "What happened since stays. shareddb log shows transactions."
+            "Undo one transaction, and keep all later transactions.",
+            "The cluster commits a new transaction that gives the changed rows their previous values."
         })
-final class RevertCommand extends ChangeCommand {
-    /** What becomes of rows that have changed since. */
+final class UndoCommand extends ChangeCommand {
+    /** The treatment of rows that a later transaction changed. */
     enum OnConflict {
         refuse,
         keep,
         overwrite
     }
 
-    @Parameters(paramLabel = "SEQ", description = "Its sequence number.")
+    @Parameters(paramLabel = "SEQ", description = "The sequence number from 'shareddb transaction list'.")
     private String seq = "";
 
     @Option(
@@ -33,13 +32,11 @@ final class RevertCommand extends ChangeCommand {
             paramLabel = "ACTION",
             defaultValue = "refuse",
             showDefaultValue = Visibility.ALWAYS,
-            description = {
-                "What to do about rows that have changed since: refuse everything, keep them as they are, or overwrite them.",
-                "One of: ${COMPLETION-CANDIDATES}."
-            })
+            description = "The action if a later transaction changed the same rows: refuse the whole undo, keep"
+                    + " those rows, or overwrite them.")
     private OnConflict onConflict = OnConflict.refuse;
 
-    @Option(names = "--yes", description = "Accepted as by restore; an undo never asks.")
+    @Option(names = "--yes", description = "Has no effect, because this command never asks for confirmation.")
     private boolean unusedYes;
 
     @Override
@@ -52,7 +49,8 @@ final class RevertCommand extends ChangeCommand {
 
     @Override
     String sentence(JsonNode result) {
-        return result.path("rows").asLong() + " rows have their former values again, as of transaction "
-                + result.path("seq").asText();
+        long rows = result.path("rows").asLong();
+        return "Transaction " + seq + " is undone. The undo changed " + rows + (rows == 1 ? " row" : " rows")
+                + " and was committed as transaction " + result.path("seq").asText() + ".";
     }
 }

@@ -12,17 +12,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code shareddb token}. */
-@Command(
-        name = "token",
-        description = "Shows the API tokens: logins for programs.",
-        subcommands = {TokenCommand.Listing.class, TokenCommand.Create.class, TokenCommand.Revoke.class})
-final class TokenCommand extends ClusterCommand {
+/** The commands of {@code shareddb token}. */
+final class TokenCommands {
     private static final List<Column> COLUMNS = List.of(
             Column.of("ID", "/id"),
             Column.of("NAME", "/name"),
@@ -30,32 +27,34 @@ final class TokenCommand extends ClusterCommand {
             Column.of("CREATED BY", "/createdBy"),
             Column.of("CREATED", "/createdAt").as(Figures::time),
             Column.of("EXPIRES", "/expiresAt").as(Figures::time),
-            Column.of("USED", "/usedAt").as(Figures::time));
+            Column.of("LAST USED", "/usedAt").as(Figures::time));
 
-    private static int show(ManagementClient cluster, Output output) throws InterruptedException {
-        JsonNode answer = cluster.call(ApiRequest.get("/v1/tokens"));
-        output.list(answer, answer.path("items"), COLUMNS);
-        return ExitCodes.OK;
-    }
+    private TokenCommands() {}
 
-    @Override
-    int run(ManagementClient cluster, Output output) throws InterruptedException {
-        return show(cluster, output);
+    static CommandLine group() {
+        return CommandGroup.of("token", "Create and revoke API tokens.", new Listing(), new Create(), new Revoke());
     }
 
     /** {@code shareddb token list}. */
-    @Command(name = "list", description = "Shows them, without what they consist of.")
+    @Command(name = "list", description = "List the API tokens without their values.")
     static final class Listing extends ClusterCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
-            return show(cluster, output);
+            JsonNode answer = cluster.call(ApiRequest.get("/v1/tokens"));
+            output.list(answer, answer.path("items"), COLUMNS);
+            return ExitCodes.OK;
         }
     }
 
     /** {@code shareddb token create}. */
-    @Command(name = "create", description = "Makes a token and prints it. It is never shown again.")
+    @Command(
+            name = "create",
+            description = {
+                "Create an API token and print it.",
+                "Save the output, because the cluster cannot show the API token again."
+            })
     static final class Create extends ClusterCommand {
-        /** What a token may do. */
+        /** The permissions of an API token. */
         enum Scope {
             secrets,
             read,
@@ -64,7 +63,11 @@ final class TokenCommand extends ClusterCommand {
             admin
         }
 
-        @Option(names = "--name", required = true, paramLabel = "NAME", description = "What it is for.")
+        @Option(
+                names = "--name",
+                required = true,
+                paramLabel = "NAME",
+                description = "A name that describes the purpose of the API token.")
         private String name = "";
 
         @Option(
@@ -72,13 +75,13 @@ final class TokenCommand extends ClusterCommand {
                 paramLabel = "SCOPE",
                 defaultValue = "read",
                 showDefaultValue = Visibility.ALWAYS,
-                description = "One of: ${COMPLETION-CANDIDATES}.")
+                description = "The permissions of the API token: ${COMPLETION-CANDIDATES}.")
         private Scope scope = Scope.read;
 
         @Option(
                 names = "--days",
                 paramLabel = "DAYS",
-                description = "How long it counts. Default: until it is revoked.")
+                description = "The number of days until the API token expires. Default: no expiry.")
         private @Nullable Integer days;
 
         @Override
@@ -94,9 +97,9 @@ final class TokenCommand extends ClusterCommand {
     }
 
     /** {@code shareddb token revoke}. */
-    @Command(name = "revoke", description = "Makes a token worthless within five seconds.")
+    @Command(name = "revoke", description = "Revoke an API token. All nodes reject it within five seconds.")
     static final class Revoke extends ChangeCommand {
-        @Parameters(paramLabel = "ID", description = "As shareddb token shows it.")
+        @Parameters(paramLabel = "ID", description = "The ID from 'shareddb token list'.")
         private String id = "";
 
         @Override
