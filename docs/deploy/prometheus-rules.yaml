@@ -49,7 +49,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full or fails"
-          description: Writes are refused before it is full. See docs/configuration.md, The disk.
+          description: Writes are refused before it is full. See docs/how-to/troubleshoot.md.
       - alert: SharedDbDiskFullSoon
         expr: predict_linear(shareddb_disk_free_bytes[2h], 8 * 3600) < 0
         for: 30m
@@ -68,7 +68,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Clients of {{ $labels.instance }} do not know whether they have committed"
-          description: A leader was lost in the middle of their commits. See docs/errors.md.
+          description: A leader was lost in the middle of their commits. See docs/reference/errors.md.
       - alert: SharedDbStatementErrors
         expr: >-
           sum by (instance) (rate(shareddb_statement_errors_total[5m]))

@@ -1,8 +1,8 @@
 package io.shareddb.api.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.shareddb.api.http.FailureText;
 import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.folder.DurableFiles;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;

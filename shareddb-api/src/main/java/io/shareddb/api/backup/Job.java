@@ -1,6 +1,5 @@
 package io.shareddb.api.backup;
 
-import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.operation.Progress;
@@ -8,6 +7,7 @@ import io.shareddb.api.operation.Task;
 import io.shareddb.replication.dump.DumpException;
 import io.shareddb.replication.dump.Workspace;
 import io.shareddb.replication.engine.EngineException;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.restore.RestoreException;
 import java.io.IOException;
 import java.io.InterruptedIOException;

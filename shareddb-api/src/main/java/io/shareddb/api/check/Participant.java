@@ -1,10 +1,10 @@
 package io.shareddb.api.check;
 
 import io.shareddb.api.endpoint.Response;
-import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.management.ManagementService;
+import io.shareddb.replication.failure.FailureText;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;

@@ -1,11 +1,11 @@
 package io.shareddb.api.check;
 
-import io.shareddb.api.http.FailureText;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.replication.archive.LoggedDefinition;
 import io.shareddb.replication.engine.parser.DefinitionScope;
+import io.shareddb.replication.failure.FailureText;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

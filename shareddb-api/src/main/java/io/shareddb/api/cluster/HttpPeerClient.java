@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.endpoint.ForwardedRequest;
 import io.shareddb.api.endpoint.ForwardedResponse;
-import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;

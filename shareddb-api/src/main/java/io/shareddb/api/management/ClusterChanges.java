@@ -1,6 +1,5 @@
 package io.shareddb.api.management;
 
-import io.shareddb.api.http.FailureText;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.monitoring.ClusterMonitor;
@@ -14,6 +13,7 @@ import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.cluster.peer.TransferResult;
+import io.shareddb.replication.failure.FailureText;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

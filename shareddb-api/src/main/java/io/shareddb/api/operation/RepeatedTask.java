@@ -1,6 +1,6 @@
 package io.shareddb.api.operation;
 
-import io.shareddb.api.http.FailureText;
+import io.shareddb.replication.failure.FailureText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;

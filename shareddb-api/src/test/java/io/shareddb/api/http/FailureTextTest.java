@@ -2,6 +2,7 @@ package io.shareddb.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.replication.failure.FailureText;
 import java.net.ConnectException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.AccessDeniedException;
@@ -23,7 +24,7 @@ class FailureTextTest {
         Throwable unresolved = new ConnectException().initCause(new UnresolvedAddressException());
 
         assertThat(FailureText.ofRequest("db1", new ConnectException())).isEqualTo("connection refused");
-        assertThat(FailureText.ofRequest("db1", unresolved)).isEqualTo("unknown host db1");
+        assertThat(FailureText.ofRequest("db1", unresolved)).isEqualTo("unknown host name: db1");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.shareddb.replication.failure;
 import java.io.EOFException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
+import java.net.http.HttpTimeoutException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.CharacterCodingException;
@@ -43,6 +44,9 @@ public final class FailureText {
         if (failure instanceof FileSystemException file && file.getReason() == null) {
             return message + ": " + reason(file);
         }
+        if (failure instanceof HttpTimeoutException) {
+            return "timed out";
+        }
         if (failure instanceof CharacterCodingException) {
             return "invalid character encoding";
         }
@@ -50,6 +54,16 @@ public final class FailureText {
             return message;
         }
         return cause == null ? withoutMessage(failure) : of(cause);
+    }
+
+    /** Describes the failure of a request to {@code host}, and names the host if it cannot be resolved. */
+    public static String ofRequest(String host, Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
+                return "unknown host name: " + host;
+            }
+        }
+        return of(failure);
     }
 
     private static String reason(FileSystemException failure) {

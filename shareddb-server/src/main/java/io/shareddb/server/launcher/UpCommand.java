@@ -143,7 +143,8 @@ final class UpCommand implements Callable<Integer> {
                     NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), secret.text()))
                             .engine(),
                     terminal);
-            terminal.print("Starting " + plan.nodes().size() + " nodes in " + home);
+            terminal.print(
+                    "Starting " + plan.nodes().size() + (plan.nodes().size() == 1 ? " node in " : " nodes in ") + home);
             if (secret.generated()) {
                 terminal.print("Password of root: " + secret.text() + "   (saved in " + home.resolve("password") + ")");
             }

@@ -193,7 +193,7 @@ class RecoverCommandTest {
 
         assertThat(refused.exitCode()).isEqualTo(ExitCodes.REFUSED);
         assertThat(refused.out()).contains("running: FOLLOWING").contains("unreachable: 127.0.0.1:" + NOBODY);
-        assertThat(refused.err()).contains("2 of the 3 voters", "nothing has to be recovered");
+        assertThat(refused.err()).contains("2 of the 3 voters", "no recovery is needed");
         assertThat(unchanged()).isTrue();
     }
 

@@ -1,6 +1,6 @@
 package io.shareddb.api.backup.store;
 
-import io.shareddb.api.http.FailureText;
+import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.folder.DurableFiles;
 import io.shareddb.replication.folder.Folders;
 import java.io.IOException;

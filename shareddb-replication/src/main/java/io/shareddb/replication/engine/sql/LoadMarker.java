@@ -30,8 +30,7 @@ public final class LoadMarker {
     /** Throws if the engine must be loaded again before it may serve. */
     public static void check(AdminSession session) {
         if (exists(session)) {
-            throw new IncompleteCopyException(
-                    "a copy into this engine was interrupted: the engine must be reseeded");
+            throw new IncompleteCopyException("a copy into this engine was interrupted: the engine must be reseeded");
         }
     }
 }

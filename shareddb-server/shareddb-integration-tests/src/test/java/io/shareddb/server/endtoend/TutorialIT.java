@@ -7,13 +7,14 @@ package io.shareddb.server.endtoend;
 @Tag(Tags.MARIADB)
 class TutorialIT {
     private static final Logger log = LoggerFactory.getLogger(TutorialIT.class);
-private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\\n(.*?)\\n```(?:\\s+```text\\n(.*?)\\n```)?");
     private static final List<String> PAGES =
             List.of("README.md", "docs/tutorial/first-cluster.md", "docs/tutorial/undo-a-mistake.md");
 
     /** Carries the variables from one block to the next, as one terminal would. */
-    private static final String SHELL = "set -aeo pipefail; [ ! -f variables ] || . ./variables\n%s\nexport -p >variables";
+    private static final String SHELL =
+            "set -aeo pipefail; [ ! -f variables ] || . ./variables\n%s\nexport -p >variables";
 
     private final int firstPort = FreePorts.block(9);
 
@@ -30,7 +31,8 @@ private static final Duration LIMIT = Duration.ofMinutes(3);
         Path printed = directory.resolve("up.out");
         Process up = start(
                 "exec ./shareddb up --admin-port %d --client-port %d --cluster-port %d"
-                        .formatted(firstPort, firstPort + 3, firstPort + 6), printed);
+                        .formatted(firstPort, firstPort + 3, firstPort + 6),
+                printed);
         try {
             Poll.until(() -> "up is ready", LIMIT, () -> {
                 assertThat(up.isAlive()).as(Files.readString(printed)).isTrue();
@@ -56,10 +58,13 @@ private static final Duration LIMIT = Duration.ofMinutes(3);
             String commands = withTestPorts(block.group(1));
             Pattern expected = expectation(Objects.requireNonNullElse(block.group(2), ""));
             if (commands.endsWith("./shareddb status") && block.group(2) != null) { // readers repeat this command
-                Poll.until(commands, LIMIT, () -> expected.matcher(run(commands).output()).find());
+                Poll.until(commands, LIMIT, () -> expected.matcher(run(commands).output())
+                        .find());
             } else if (!commands.equals("./shareddb up")) {
                 Launcher.Outcome outcome = run(commands);
-                assertThat(outcome.exitCode()).as("%s%n%s", commands, outcome.output()).isZero();
+                assertThat(outcome.exitCode())
+                        .as("%s%n%s", commands, outcome.output())
+                        .isZero();
                 assertThat(outcome.output()).as(commands).containsPattern(expected);
             }
         }
