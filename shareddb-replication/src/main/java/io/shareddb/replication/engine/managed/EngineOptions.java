@@ -47,7 +47,8 @@ final class EngineOptions {
                 "--binlog-row-metadata=FULL",
                 "--binlog-checksum=CRC32",
                 "--binlog-row-event-max-size=65536", // to a semi-synchronous replica each event is sent by itself
-                "--max-binlog-size=256M",
+                "--max-binlog-size="
+                        + binlogMebibytes(config.directory().toFile().getTotalSpace()) + "M",
                 "--binlog-expire-logs-seconds=3600", // read once by the capture; the history is in the operator's log
                 "--log-bin-trust-function-creators=1",
                 "--event-scheduler=OFF",
@@ -59,6 +60,16 @@ final class EngineOptions {
         all.addAll(binaries.product().program().options(binaries));
         all.addAll(config.options());
         return all;
+    }
+
+    /**
+     * Returns the size of one binlog or relay log file. A leader keeps two binlog files, so the size shrinks with the
+     * disk.
+     *
+     * @param diskBytes the size of the file system, or 0 if it is unknown
+     */
+    static long binlogMebibytes(long diskBytes) {
+        return diskBytes == 0 ? 256 : Math.max(16, Math.min(256, (diskBytes >> 20) / 64));
     }
 
     /** How a process is recognised as the one that works on {@code data}. */
