@@ -10,6 +10,7 @@ import io.shareddb.server.launcher.terminal.CommandException;
 import io.shareddb.server.launcher.terminal.ExitCodes;
 import io.shareddb.server.layout.DirectoryInUseException;
 import java.io.IOException;
+import java.security.Security;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -55,6 +56,7 @@ final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        shortenDnsCache();
         NodeConfig config = config();
         LoggingSetup.apply(config.logging());
         Logger log = LoggerFactory.getLogger(ServerCommand.class);
@@ -117,6 +119,15 @@ final class ServerCommand implements Callable<Integer> {
             }
             return end.join();
         }
+    }
+
+    /**
+     * Limits the JVM's cache of host names, and must run before the first lookup. A restarted pod or container keeps
+     * its name and gets a new address, which the default cache would hide from its peers for 30 seconds.
+     */
+    private static void shortenDnsCache() {
+        Security.setProperty("networkaddress.cache.ttl", "2");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
 
     private static String readyMessage(NodeConfig config) {
