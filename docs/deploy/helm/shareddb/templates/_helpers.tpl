@@ -1,0 +1,106 @@
+{{/* The prefix of all object names. It leaves room for the suffixes of pods and their revision labels. */}}
+{{- define "shareddb.name" -}}
+{{- $name := ternary .Release.Name (printf "%s-shareddb" .Release.Name) (contains "shareddb" .Release.Name) -}}
+{{- $name | trunc 44 | trimSuffix "-" -}}
+{{- end }}
+
+{{/* The DNS name of the headless Service. Each pod has a name below it. */}}
+{{- define "shareddb.domain" -}}
+{{ include "shareddb.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{- define "shareddb.authSecret" -}}
+{{ .Values.auth.existingSecret | default (include "shareddb.name" .) }}
+{{- end }}
+
+{{- define "shareddb.tlsSecret" -}}
+{{ .Values.tls.existingSecret | default (printf "%s-tls" (include "shareddb.name" .)) }}
+{{- end }}
+
+{{- define "shareddb.selector" -}}
+app.kubernetes.io/name: shareddb
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{- define "shareddb.labels" -}}
+{{ include "shareddb.selector" . }}
+app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
+{{- end }}
+
+{{/* The fields that all pods share. */}}
+{{- define "shareddb.pod" -}}
+automountServiceAccountToken: false
+securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.nodeSelector }}
+nodeSelector: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.tolerations }}
+tolerations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ . }}
+{{- end }}
+{{- end }}
+
+{{/* The fields that all containers share. */}}
+{{- define "shareddb.container" -}}
+image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
+{{- end }}
+
+{{/* A reference to one key of the ConfigMap with the sizes. The argument is a list of the context and the key. */}}
+{{- define "shareddb.size" -}}
+name: {{ include "shareddb.name" (first .) }}-size
+key: {{ last . }}
+{{- end }}
+
+{{/* The settings that the chart derives from its values. */}}
+{{- define "shareddb.settings" -}}
+CLUSTER_NAME: {{ include "shareddb.name" . | quote }}
+DISCOVERY: dns:{{ include "shareddb.domain" . }}
+ADVERTISE_HOST: $(NODE_NAME).{{ include "shareddb.domain" . }}
+DB_USER: {{ .Values.auth.user | quote }}
+DB_INIT_PASS_FILE: /etc/shareddb/auth/password
+CLUSTER_SECRET_FILE: /etc/shareddb/auth/cluster-secret
+CLIENT_TLS_CERT: /etc/shareddb/tls/tls.crt
+CLIENT_TLS_KEY: /etc/shareddb/tls/tls.key
+{{- with .Values.auth.database }}
+INIT_DB_NAME: {{ quote . }}
+{{- end }}
+BACKUP_AT: {{ .Values.backup.at | quote }}
+BACKUP_KEEP: {{ .Values.backup.keep | quote }}
+{{- if .Values.backup.encryptionSecret }}
+BACKUP_KEY_FILE: /etc/shareddb/backup/passphrase
+{{- end }}
+{{- with .Values.backup.s3 }}
+{{- if .target }}
+BACKUP_TARGET: {{ quote .target }}
+BACKUP_S3_ENDPOINT: {{ quote .endpoint }}
+BACKUP_S3_REGION: {{ quote .region }}
+BACKUP_S3_ACCESS_KEY_FILE: /etc/shareddb/s3/access-key
+BACKUP_S3_SECRET_KEY_FILE: /etc/shareddb/s3/secret-key
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The Secrets that each node mounts, by their directory in /etc/shareddb. */}}
+{{- define "shareddb.secrets" -}}
+auth: {{ include "shareddb.authSecret" . | quote }}
+tls: {{ include "shareddb.tlsSecret" . | quote }}
+{{- with .Values.backup.encryptionSecret }}
+backup: {{ quote . }}
+{{- end }}
+{{- if .Values.backup.s3.target }}
+s3: {{ required "backup.s3.target requires backup.s3.existingSecret" .Values.backup.s3.existingSecret | quote }}
+{{- end }}
+{{- end }}

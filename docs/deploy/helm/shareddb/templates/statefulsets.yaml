@@ -1,0 +1,161 @@
+{{- $name := include "shareddb.name" . }}
+{{- $secrets := include "shareddb.secrets" . | fromYaml }}
+{{- $settings := include "shareddb.settings" . | fromYaml }}
+{{- range $key, $value := .Values.settings }}
+{{- if or (hasKey $settings $key) (has $key (list "NODE_NAME" "NODE_KIND" "CLUSTER_SIZE" "DATA_DIR")) }}
+{{- fail (printf "settings.%s is not allowed, because the chart derives this setting from its other values" $key) }}
+{{- end }}
+{{- $_ := set $settings $key (ternary (int64 $value) $value (kindIs "float64" $value)) }}
+{{- end }}
+
+{{- range $component := list "voter" "replica" }}
+{{- $voter := eq $component "voter" }}
+{{- $size := printf "%ss" $component }}
+{{- with $ }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}{{ if not $voter }}-replica{{ end }}
+  labels:
+    {{- include "shareddb.labels" . | nindent 4 }}
+    app.kubernetes.io/component: {{ $component }}
+spec:
+  replicas: {{ get .Values $size }}
+  serviceName: {{ $name }}-nodes
+  # A pod becomes ready only with a quorum, so the pods must start together.
+  podManagementPolicy: Parallel
+  minReadySeconds: 5
+  selector:
+    matchLabels:
+      {{- include "shareddb.selector" . | nindent 6 }}
+      app.kubernetes.io/component: {{ $component }}
+  template:
+    metadata:
+      labels:
+        {{- include "shareddb.selector" . | nindent 8 }}
+        app.kubernetes.io/component: {{ $component }}
+        app.kubernetes.io/part-of: shareddb-nodes
+      annotations:
+        kubectl.kubernetes.io/default-container: shareddb
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    spec:
+      {{- include "shareddb.pod" . | nindent 6 }}
+      terminationGracePeriodSeconds: 90
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      affinity:
+        {{- with .Values.nodeAffinity }}
+        nodeAffinity: {{- toYaml . | nindent 10 }}
+        {{- end }}
+        {{- $labels := set (include "shareddb.selector" . | fromYaml) "app.kubernetes.io/component" $component }}
+        {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" $labels) }}
+        podAntiAffinity:
+          {{- if and $voter (eq .Values.antiAffinity "required") }}
+          requiredDuringSchedulingIgnoredDuringExecution: {{- list $term | toYaml | nindent 12 }}
+          {{- else }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: {{- toYaml $term | nindent 16 }}
+          {{- end }}
+      initContainers:
+        # New pods that see an outdated CLUSTER_SIZE could form a second cluster among themselves.
+        - name: check-size
+          {{- include "shareddb.container" . | nindent 10 }}
+          command:
+            - sh
+            - -c
+            - |
+              [ "${POD##*-}" -lt "$SIZE" ] && exit 0
+              echo "$POD exceeds {{ $size }}=$SIZE. Scale with helm upgrade --set {{ $size }}=N." >&2
+              exit 1
+          terminationMessagePolicy: FallbackToLogsOnError
+          env:
+            - name: POD
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: SIZE
+              valueFrom:
+                configMapKeyRef: {{- include "shareddb.size" (list . $size) | nindent 18 }}
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+      containers:
+        - name: shareddb
+          {{- include "shareddb.container" . | nindent 10 }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          env:
+            - name: NODE_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: NODE_KIND
+              value: {{ ternary "full" "replica" $voter }}
+            - name: CLUSTER_SIZE
+              valueFrom:
+                configMapKeyRef: {{- include "shareddb.size" (list . "voters") | nindent 18 }}
+            {{- range $key, $value := $settings }}
+            - name: {{ $key }}
+              value: {{ quote $value }}
+            {{- end }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          ports:
+            - {name: mysql, containerPort: 3307}
+            - {name: cluster, containerPort: 7071}
+            - {name: admin, containerPort: 8008}
+          startupProbe:
+            httpGet: {path: /livez, port: admin}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 300
+          livenessProbe:
+            httpGet: {path: /livez, port: admin}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: admin}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 3
+          lifecycle:
+            preStop:
+              # The pause lets the Services drop the pod before the node closes its port.
+              exec:
+                command: [sleep, "3"]
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: tmp, mountPath: /tmp}
+            - {name: init-sql, mountPath: /docker-entrypoint-initdb.d, readOnly: true}
+            {{- range $directory, $_ := $secrets }}
+            - {name: {{ $directory }}, mountPath: /etc/shareddb/{{ $directory }}, readOnly: true}
+            {{- end }}
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        - name: init-sql
+          secret: {secretName: {{ $name }}-init-sql, defaultMode: 288, optional: true} # mode 0440
+        {{- range $directory, $secret := $secrets }}
+        - name: {{ $directory }}
+          secret: {secretName: {{ quote $secret }}, defaultMode: 288}
+        {{- end }}
+  volumeClaimTemplates:
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.persistence.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.persistence.size }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,99 @@
+# The guide for this chart is docs/how-to/kubernetes.md.
+
+# The number of voters, 1 to 9. Three voters tolerate one failure, and five tolerate two.
+# Change it with "helm upgrade". The command "kubectl scale" does not change the Raft membership.
+voters: 3
+
+# The number of read replicas. A replica serves reads and never votes.
+replicas: 0
+
+image:
+  repository: shareddb
+  # The default is the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+auth:
+  # The account and the database that the first start creates.
+  user: root
+  database: ""
+  # The chart generates the password if this value is empty. Only the first installation reads it.
+  password: ""
+  # A Secret with the keys "password" and "cluster-secret", in place of the generated one.
+  existingSecret: ""
+
+tls:
+  # A Secret with the keys "tls.crt", "tls.key" and "ca.crt", in place of the generated one. The certificate serves
+  # MySQL clients and the admin port. It must cover *.NAME-nodes.NAMESPACE.svc.CLUSTER_DOMAIN.
+  existingSecret: ""
+
+# SQL files for the first start of the cluster, as file name and content. They run in the order of their names.
+initSql: {}
+
+backup:
+  # The times of day in UTC, such as "03:00" or "03:00,15:00", or "off".
+  at: "03:00"
+  keep: 7
+  # A Secret whose key "passphrase" encrypts the backups.
+  encryptionSecret: ""
+  s3:
+    # A bucket that gets a copy of each backup, as s3://bucket/prefix.
+    target: ""
+    endpoint: ""
+    region: us-east-1
+    # A Secret with the keys "access-key" and "secret-key".
+    existingSecret: ""
+
+# Further settings from docs/reference/settings.md, such as ENGINE_MEMORY: 512MiB. A change restarts the pods.
+settings: {}
+
+# Further environment variables in the format of a container, for settings that come from a Secret.
+extraEnv: []
+
+persistence:
+  # Kubernetes does not allow a change of these values after the installation.
+  size: 10Gi
+  storageClass: ""
+
+resources:
+  requests:
+    cpu: 250m
+    memory: 1Gi
+  limits:
+    memory: 1Gi
+
+service:
+  type: ClusterIP
+  port: 3307
+  annotations: {}
+
+# With "required", each voter needs its own machine. With "preferred", voters share a machine if necessary.
+antiAffinity: preferred
+nodeAffinity: {}
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ""
+podAnnotations: {}
+clusterDomain: cluster.local
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 7071
+  runAsGroup: 7071
+  fsGroup: 7071
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile:
+    type: RuntimeDefault
+
+serviceMonitor:
+  # The ServiceMonitor requires the Prometheus Operator.
+  enabled: false
+  labels: {}
+
+networkPolicy:
+  # The policy restricts the cluster port to the pods of this release.
+  enabled: false
+  # The peers that may use the client port and the admin port. An empty list admits all sources.
+  clients: []

@@ -1,0 +1,158 @@
+#!/usr/bin/env bash
+# Installs, scales, restarts and upgrades the chart under writes, and checks that no acknowledged row is lost.
+#
+#   docs/deploy/helm/test-chart.sh IMAGE:TAG [IMAGE:NEW_TAG]
+#
+# The test needs helm, kubectl and the mariadb client, and a machine that can reach the addresses of pods and Services.
+# It works in a new namespace of the current kubectl context, and deletes that namespace after a success.
+set -euo pipefail
+
+image=${1:?usage: test-chart.sh IMAGE:TAG [IMAGE:NEW_TAG]}
+new_image=${2:-$image}
+chart=$(dirname "$0")/shareddb
+namespace=shareddb-test-$$
+work=$(mktemp -d)
+writer=
+
+k() { kubectl --namespace "$namespace" "$@"; }
+step() { echo "[${SECONDS}s] $*"; }
+fail() { echo "FAILED: $*" >&2; exit 1; }
+expect() { [[ $2 == "$3" ]] || fail "$1 is '$2' (expected: '$3')"; }
+pods() { k get pods --selector app.kubernetes.io/part-of=shareddb-nodes "$@"; }
+secrets() { k get secret shareddb shareddb-tls -o jsonpath='{.items[*].data}' | sha256sum; }
+sql() { timeout 30 mariadb --no-defaults --comments --connect-timeout 3 -h "$1" -P 3307 -u root -N -B -e "$2"; }
+
+finish() {
+  local code=$?
+  [[ -z $writer ]] || kill "$writer"
+  if ((code == 0)); then
+    kubectl delete namespace "$namespace"
+    rm -r "$work"
+  else
+    echo "The namespace $namespace and the directory $work remain for inspection." >&2
+  fi
+}
+trap finish EXIT
+
+await() {
+  local deadline=$((SECONDS + 300))
+  until "$@"; do
+    ((SECONDS < deadline)) || fail "timeout in: $*"
+    sleep 1
+  done
+}
+
+# Inserts numbered rows through the Service, and records the number and time of each acknowledgement.
+write() {
+  local id=0
+  until [[ -e $work/stop ]]; do
+    id=$((id + 1))
+    if sql "$service" "INSERT INTO shop.writes VALUES ($id)" 2>>"$work/errors"; then
+      echo "$id $(date +%s.%N)" >>"$work/acknowledged"
+    fi
+    sleep 0.3
+  done
+}
+
+acknowledged() { wc -l <"$work/acknowledged"; }
+acknowledged_more_than() { (($(acknowledged) > $1)); }
+
+# Compares the Raft membership with the expected numbers of voters and replicas.
+has_members() {
+  local status
+  status=$(k exec shareddb-0 -- shareddb status --output json) || return
+  [[ $(grep -Ec '"votes" *: *true' <<<"$status") == "$1" && $(grep -Ec '"votes" *: *false' <<<"$status") == "$2" ]]
+}
+
+has_pods() { [[ $(pods -o name | wc -l) == "$1" ]]; }
+
+# Waits for the expected voters and replicas, then checks that every pod has every acknowledged row.
+verify() {
+  k rollout status statefulset/shareddb statefulset/shareddb-replica --timeout 10m >/dev/null
+  await has_pods $(($1 + $2))
+  await has_members "$1" "$2"
+  await acknowledged_more_than "$(acknowledged)"
+  cut -d' ' -f1 "$work/acknowledged" | sort >"$work/expected"
+  for address in $(pods -o jsonpath='{.items[*].status.podIP}'); do
+    await has_rows "$address"
+  done
+  expect "the list of container restarts" "$(pods -o jsonpath='{..containerStatuses..restartCount}' | tr -d '0 ')" ""
+  step "  $1 voters and $2 replicas have all $(wc -l <"$work/expected") acknowledged rows"
+}
+
+# The hint makes the pod answer from its own engine.
+has_rows() {
+  sql "$1" "SELECT /* shareddb: consistency=eventual */ id FROM shop.writes" | sort >"$work/found" &&
+    [[ -z $(comm -23 "$work/expected" "$work/found") ]]
+}
+
+upgrade() { helm upgrade shareddb "$chart" --namespace "$namespace" --reuse-values --timeout 10m "$@" >/dev/null; }
+
+step "Install one voter beside a Service named db, under the restricted Pod Security Standard"
+kubectl create namespace "$namespace"
+kubectl label namespace "$namespace" pod-security.kubernetes.io/enforce=restricted
+k create service clusterip db --tcp 3306
+echo "CREATE TABLE writes (id INT PRIMARY KEY);" >"$work/schema.sql"
+helm install shareddb "$chart" --namespace "$namespace" --wait --timeout 10m --set voters=1 \
+  --set "image.repository=${image%:*}" --set-string "image.tag=${image##*:}" \
+  --set auth.database=shop --set-file 'initSql.schema\.sql'="$work/schema.sql" --set networkPolicy.enabled=true \
+  --set settings.LEADER_TIMEOUT=3s >/dev/null
+expect "the number of service variables" "$(k exec shareddb-0 -- env | grep -Ec '^(SHARED)?DB_PORT=tcp:')" 2
+MYSQL_PWD=$(k get secret shareddb -o jsonpath='{.data.password}' | base64 -d)
+export MYSQL_PWD
+service=$(k get service shareddb -o jsonpath='{.spec.clusterIP}')
+first_secrets=$(secrets)
+first_pod=$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')
+touch "$work/acknowledged" "$work/errors"
+write &
+writer=$!
+verify 1 0
+
+step "Scale up to three voters"
+upgrade --set voters=3
+verify 3 0
+
+step "Scale up to five voters"
+upgrade --set voters=5
+verify 5 0
+expect "the disruption budget" "$(k get pdb shareddb -o jsonpath='{.spec.minAvailable}')" 3
+
+step "Scale down to three voters while a departing voter leads, and add a replica"
+await k exec shareddb-0 -- shareddb cluster switchover shareddb-4
+upgrade --set voters=3 --set replicas=1
+verify 3 1
+await sql "$(k get service shareddb-replica -o jsonpath='{.spec.clusterIP}')" "DO 1"
+
+step "Try to scale up on the volumes of the removed nodes"
+if upgrade --set voters=5 2>"$work/refusal"; then
+  fail "the chart reused the volumes of removed nodes"
+fi
+grep -o 'kubectl delete pvc .* data-shareddb-3 data-shareddb-4' "$work/refusal"
+
+step "Remove the replica"
+upgrade --set replicas=0
+verify 3 0
+expect "the ID of the first pod" "$(k get pod shareddb-0 -o jsonpath='{.metadata.uid}')" "$first_pod"
+
+step "Upgrade the image and a setting"
+upgrade --set "image.repository=${new_image%:*}" --set-string "image.tag=${new_image##*:}" \
+  --set settings.ENGINE_MEMORY=96MiB
+verify 3 0
+expect "the checksum of the secrets" "$(secrets)" "$first_secrets"
+
+step "Restart all pods"
+k rollout restart statefulset/shareddb
+verify 3 0
+
+step "Delete the volume of a removed node, and scale up again"
+k delete pvc data-shareddb-3
+upgrade --set voters=4
+verify 4 0
+
+touch "$work/stop"
+wait "$writer"
+writer=
+pause=$(awk 'NR > 1 && $2 - last > max { max = $2 - last } { last = $2 } END { printf "%.1f", max }' \
+  "$work/acknowledged")
+step "Passed: $(acknowledged) acknowledged writes, $(grep -c ERROR "$work/errors") errors, longest pause ${pause}s"
+grep ERROR "$work/errors" | cut -c1-100 | sort | uniq -c || true
