@@ -22,7 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three nodes on three addresses of this machine, with the same ports and settings, find each other by FluxOS alone.
+ * Runs three nodes as FluxOS does. Each node has a private and a public address, the outside ports differ from the
+ * listening ports, and the FluxOS API is the only source of peers.
  */
 class FluxDiscoveryIT {
 
@@ -58,34 +59,48 @@ class FluxDiscoveryIT {
 
     @Test
     void instancesOfAnApplicationFormACluster() throws Exception {
-        int firstPort = FreePorts.block(4);
-        try (TestCluster cluster = TestCluster.builder()
-                .set(Setting.PEERS, "")
-                .set(Setting.DB_APPNAME, "shop")
-                .set(Setting.ALLOWED_CLIENTS, "127.0.0.0/8")
-                .set(Setting.FLUX_API, "http://127.0.0.1:" + flux.getAddress().getPort())
-                .build()) {
+        int firstPort = FreePorts.block(5);
+        int outsideClientPort = firstPort + 3;
+        int outsideClusterPort = firstPort + 4;
+        try (PortMappings mappings = new PortMappings();
+                TestCluster cluster = TestCluster.builder()
+                        .set(Setting.PEERS, "")
+                        .set(Setting.DB_APPNAME, "shop")
+                        .set(Setting.ALLOWED_CLIENTS, "127.0.0.0/8")
+                        .set(
+                                Setting.FLUX_API,
+                                "http://127.0.0.1:" + flux.getAddress().getPort())
+                        .build()) {
             for (TestNode node : cluster.nodes()) {
-                String ip = "127.0.0." + (node.index() + 2);
-                instances.add(ip);
+                String inside = "127.0.0." + (node.index() + 2);
+                String outside = "127.0.1." + (node.index() + 2);
+                instances.add(outside);
                 node.setPorts(firstPort)
-                        .set(Setting.BIND_ADDRESS, ip)
-                        .set(Setting.FLUX_NODE_HOST_IP, ip)
-                        .start();
+                        .set(Setting.BIND_ADDRESS, inside)
+                        .set(Setting.FLUX_NODE_HOST_IP, outside)
+                        .setEnvironment("FLUX_APP_NAME", "shop")
+                        .setEnvironment("DB_PORT", String.valueOf(outsideClientPort))
+                        .setEnvironment("API_PORT", String.valueOf(outsideClusterPort));
+                mappings.add(
+                        new InetSocketAddress(outside, outsideClientPort), new InetSocketAddress(inside, firstPort));
+                mappings.add(
+                        new InetSocketAddress(outside, outsideClusterPort),
+                        new InetSocketAddress(inside, node.apiPort()));
+                node.start();
             }
             cluster.awaitHealthy();
             assertThat(asked.get()).isGreaterThan(2);
 
-            cluster.node(0)
-                    .execute(
-                            "CREATE DATABASE shop",
-                            "CREATE TABLE shop.t (a INT PRIMARY KEY)",
-                            "INSERT INTO shop.t VALUES (1)");
+            cluster.node(0).execute("CREATE DATABASE shop", "CREATE TABLE shop.t (a INT PRIMARY KEY)");
+            for (TestNode node : cluster.nodes()) { // Followers pass their writes to the leader's outside port.
+                node.execute("INSERT INTO shop.t VALUES (" + node.index() + ")");
+            }
             cluster.awaitHealthy();
             for (TestNode node : cluster.nodes()) {
                 try (Connection connection = node.connect("shop");
                         Statement statement = connection.createStatement()) {
-                    assertThat(Engines.column(statement, "SELECT a FROM t")).containsExactly("1");
+                    assertThat(Engines.column(statement, "SELECT a FROM t ORDER BY a"))
+                            .containsExactly("0", "1", "2");
                 }
             }
         }
