@@ -100,13 +100,12 @@ refusal=$(mariadb --no-defaults -h "$public.1" -P "$(component '.ports[0]')" -u 
 [[ $refusal == *1130* ]] || fail "the answer to a public address is '$refusal' (expected: error 1130)"
 sql 1 "CREATE TABLE t (id INT PRIMARY KEY, round INT NOT NULL, body MEDIUMBLOB NOT NULL)"
 for i in $(seq 10); do
-  sql $((i % 3 + 1)) "INSERT INTO t SELECT $i * 1000 + seq, 0, RANDOM_BYTES(1000) FROM seq_1_to_500"
+  await sql $((i % 3 + 1)) "REPLACE INTO t SELECT $i * 1000 + seq, 0, RANDOM_BYTES(1000) FROM seq_1_to_500"
 done
-sql 1 "UPDATE t SET body = CONCAT(body, RANDOM_BYTES(1000))"
 
 step "Write $megabytes MB of incompressible row changes"
 for round in $(seq $((megabytes / 20))); do # each round logs 10 MB of rows, before and after the change
-  sql $((round % 3 + 1)) "$(for i in $(seq 10); do
+  await sql $((round % 3 + 1)) "$(for i in $(seq 10); do
     echo "UPDATE t SET round = $round, body = CONCAT(RANDOM_BYTES(1000), RANDOM_BYTES(1000)) WHERE id
       BETWEEN ${i}000 AND ${i}999;"
   done)"
