@@ -4,7 +4,6 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -12,8 +11,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.NetUtil;
 import io.shareddb.protocol.transport.EventLoops;
@@ -67,7 +66,7 @@ public final class SharedPort implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        channel.config().setRecvByteBufAllocator(new FixedRecvByteBufAllocator(1));
+                        channel.config().setRecvByteBufAllocator(new ReadSize());
                         channel.pipeline().addLast(new FirstByte());
                     }
                 })
@@ -167,7 +166,7 @@ public final class SharedPort implements AutoCloseable {
             }
             Objects.requireNonNull(timeout).cancel(false);
             Channel channel = context.channel();
-            channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(16));
+            channel.config().<ReadSize>getRecvByteBufAllocator().widen();
             channel.pipeline().remove(this);
             if (first == LOG_MARKER) {
                 moveToLog(channel);
@@ -209,6 +208,30 @@ public final class SharedPort implements AutoCloseable {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             context.close();
+        }
+    }
+
+    /**
+     * Reads one byte at a time until {@link #widen} is called. A channel keeps the handle of its first allocator, so
+     * replacing the allocator after the first read would have no effect.
+     */
+    private static final class ReadSize extends DefaultMaxMessagesRecvByteBufAllocator {
+        private volatile int bytes = 1;
+
+        void widen() {
+            bytes = 64 * 1024;
+            maxMessagesPerRead(16);
+        }
+
+        @Override
+        @SuppressWarnings("deprecation") // The interface still requires this return type.
+        public Handle newHandle() {
+            return new MaxMessageHandle() {
+                @Override
+                public int guess() {
+                    return bytes;
+                }
+            };
         }
     }
 }
