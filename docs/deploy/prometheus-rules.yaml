@@ -7,22 +7,22 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          description: The others go on while a majority is there. Look at the node's operator.log.
+          summary: "{{ $labels.instance }} is unreachable"
+          description: The cluster keeps working while it has a quorum. Check the node's log.
       - alert: SharedDbNoLeader
         expr: sum by (job) (shareddb_writable) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: No node takes writes
-          description: An election takes seconds. After that, fewer than a majority of the nodes reach each other.
+          description: An election takes only seconds, so the cluster has probably lost its quorum.
       - alert: SharedDbNodeFailed
         expr: shareddb_state{state="FAILED"} == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has given up"
-          description: "./shareddb status says why."
+          summary: "{{ $labels.instance }} has failed"
+          description: "The command shareddb status shows the cause."
       - alert: SharedDbMemberUnreachable
         expr: shareddb_members_reachable < shareddb_members
         for: 5m
@@ -41,15 +41,15 @@ groups:
         expr: changes(shareddb_epoch[15m]) > 3
         labels: {severity: warning}
         annotations:
-          summary: The leader changes again and again
-          description: Nodes are starved, or their network loses packets. GET /v1/events says what each node knew.
+          summary: The leader changes repeatedly
+          description: Nodes are overloaded, or the network loses packets. Run shareddb event list.
       - alert: SharedDbDiskLow
         expr: shareddb_disk_level{level="OK"} == 0 and on (instance, job) shareddb_disk_size_bytes > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is nearly full or fails"
-          description: Writes are refused before it is full. See docs/how-to/troubleshoot.md.
+          description: The leader refuses writes before its disk is full. See docs/how-to/troubleshoot.md.
       - alert: SharedDbDiskFullSoon
         expr: predict_linear(shareddb_disk_free_bytes[2h], 8 * 3600) < 0
         for: 30m
@@ -62,7 +62,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to make the log durable"
-          description: Each commit waits for that on a majority of the nodes.
+          description: Each commit waits for this sync on a majority of the nodes.
       - alert: SharedDbUnknownOutcomes
         expr: increase(shareddb_proxy_unknown_outcomes_total[10m]) > 0
         labels: {severity: warning}
@@ -77,4 +77,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "More than one in twenty statements fails at {{ $labels.instance }}"
-          description: GET /v1/statements says which.
+          description: The command shareddb statement list shows the failing statements.

@@ -56,7 +56,11 @@ final class CheckSession implements AutoCloseable {
     }
 
     ReadView view() {
-        return Objects.requireNonNull(view, "not connected");
+        ReadView connected = view;
+        if (connected == null) {
+            throw new OperationException("the node has lost its part of this self-check, possibly by a restart");
+        }
+        return connected;
     }
 
     ReadView connect() throws IOException {

@@ -19,11 +19,12 @@ public final class UserOptions {
 
     /** The options on which the operator's access, replication or durability depends. */
     private static final Pattern RESERVED = Pattern.compile(
-            "(no-)?defaults.*|(data|base|tmp)dir|init-(file|slave|replica|rpl-role)|pid-file|socket|port|bind-address|user"
-                    + "|networking|grant-tables|name-resolve|server-id|(super-)?read-only|event-scheduler|secure-file-priv"
-                    + "|log-bin.*|log-(slave|replica)-updates|log-error|sync-binlog|relay-log.*|.*gtid.*|rpl-.*|wsrep.*"
-                    + "|(slave|replica|replicate)-.*|binlog-(?!cache-size|stmt-cache-size).*|require-secure-transport"
-                    + "|innodb-(flush-log-at-trx-commit|buffer-pool-size|force-recovery|read-only|.*home-dir)|ssl.*");
+            "(no-)?defaults.*|(data|base|tmp)dir|init-(file|slave|replica|rpl-role)|pid-file|socket|port|user"
+                    + "|bind-address|networking|grant-tables|name-resolve|server-id|(super-)?read-only|ssl.*"
+                    + "|event-scheduler|secure-file-priv|require-secure-transport|.*gtid.*|rpl-.*|wsrep.*"
+                    + "|log-bin.*|log-(slave|replica)-updates|log-error|sync-binlog|relay-log.*"
+                    + "|(slave|replica|replicate)-.*|binlog-(?!cache-size|stmt-cache-size).*"
+                    + "|innodb-(flush-log-at-trx-commit|buffer-pool-size|force-recovery|read-only|.*home-dir)");
 
     private UserOptions() {}
 

@@ -1,5 +1,26 @@
 package io.shareddb.server.endtoend;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
+import io.shareddb.testing.Tags;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Executes the {@code sh} blocks of the README and of the tutorials, in order, and compares their output with the
  * {@code text} block that follows them. Only the ports and the working directory differ from a reader's.
