@@ -194,7 +194,7 @@ public final class SharedDbNode implements AutoCloseable {
             }
             view.onChange(role -> listenIfServing(role.state(), role.readable()));
             settings.onChange(this::change);
-            initialData = new InitialData(config, proxy, failure::complete);
+            initialData = cleanup.add("initial data", new InitialData(config, proxy, failure::complete));
 
             management = ManagementApi.start(
                     new ManagementApi.Node(
@@ -497,8 +497,8 @@ public final class SharedDbNode implements AutoCloseable {
     public boolean isReady() {
         NodeStatus now = status();
         boolean elected = now.state() == NodeState.LEADING || own.id().equals(now.leader());
-        boolean serving = elected ? now.writable() && !initialData.isPending() : now.state() == NodeState.FOLLOWING;
-        return serving && (now.readable() || witness()) && now.leader() != null;
+        boolean serving = elected ? now.writable() : now.state() == NodeState.FOLLOWING;
+        return serving && initialData.pending().isEmpty() && (now.readable() || witness()) && now.leader() != null;
     }
 
     private boolean witness() {
@@ -511,8 +511,8 @@ public final class SharedDbNode implements AutoCloseable {
         if (joined != null) {
             NodeStatus now = joined.status();
             listenIfServing(now.state(), now.readable()); // a node that reports that it serves must accept clients
-            if (now.writable() && initialData.isPending()) {
-                now = now.because(NodeStatus.INITIALIZING);
+            if (now.readable()) {
+                now = initialData.pending().map(now::because).orElse(now);
             }
             if (now.writable() && view.fence().isClosed()) {
                 now = now.because(NodeStatus.RESTORING);

@@ -123,7 +123,9 @@ public final class ManagementServer implements AutoCloseable {
                                         && !lockedOut()
                                         && !initializing()
                                         && !awaitsPromotion()))
-                .get("/primary", exchange -> probe(exchange, service.status().writable() && !lockedOut()))
+                .get(
+                        "/primary",
+                        exchange -> probe(exchange, service.status().writable() && !lockedOut() && !initializing()))
                 .otherwise(new Pages(pages))
                 .handler();
         this.endpoints = new EndpointHandler(

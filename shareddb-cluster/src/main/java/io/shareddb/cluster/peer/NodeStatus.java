@@ -38,8 +38,8 @@ public record NodeStatus(
     /** Stands in the reason while no account is left with which a client could log in. */
     public static final String LOCKED_OUT = "no client can log in";
 
-    /** Part of the first leader's reason while it creates the initial database and runs the initial SQL files. */
-    public static final String INITIALIZING = "the initial data is being loaded";
+    /** Part of the reason until the initial database exists and the initial SQL files have run. */
+    public static final String INITIALIZING = "the initial data is not complete";
 
     /** Stands in the leader's reason while a restore changes definitions, or is not completed yet. */
     public static final String RESTORING = "writes are refused during a restore";

@@ -1,10 +1,10 @@
 package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
+import io.shareddb.junit.internal.Poll;
 import io.shareddb.server.SharedDbNode;
 import io.shareddb.server.SharedDbNodeBuilder;
 import io.shareddb.server.config.Setting;
@@ -40,9 +40,12 @@ class FirstStartIT {
                 .set(Setting.INIT_SQL_DIR, init.toString());
     }
 
+    private static Connection connect(SharedDbNode node, String user) throws SQLException {
+        return DriverManager.getConnection("jdbc:mysql://127.0.0.1:" + node.mysqlPort() + "/shop", user, "secret");
+    }
+
     private static List<String> query(SharedDbNode node, String user, String sql) throws SQLException {
-        String url = "jdbc:mysql://127.0.0.1:" + node.mysqlPort() + "/shop";
-        try (Connection connection = DriverManager.getConnection(url, user, "secret");
+        try (Connection connection = connect(node, user);
                 Statement statement = connection.createStatement()) {
             return Engines.column(statement, sql);
         }
@@ -71,7 +74,7 @@ class FirstStartIT {
     }
 
     @Test
-    void failedSqlFileStopsTheNodeAtEveryStart() throws Exception {
+    void failedSqlFileKeepsTheNodeUnreadyAfterARestart() throws Exception {
         SharedDbNodeBuilder builder = node("CREATE TABLE t (id INT);\nINSERT INTO missing VALUES (1);");
         try (SharedDbNode node = builder.start()) {
             assertThat(node.failure().toCompletableFuture().get(2, TimeUnit.MINUTES))
@@ -79,6 +82,18 @@ class FirstStartIT {
             assertThat(node.isReady()).isFalse();
         }
 
-        assertThatThrownBy(builder::start).hasMessageContaining("INIT_SQL_DIR did not finish");
+        try (SharedDbNode node = builder.start()) {
+            Poll.until(
+                    "the node leads", Duration.ofMinutes(2), () -> node.status().writable());
+            assertThat(query(node, "root", "SHOW TABLES")).containsExactly("t");
+            assertThat(node.isReady()).isFalse();
+            assertThat(node.status().reason()).contains("DROP DATABASE shareddb_initial_load");
+
+            try (Connection connection = connect(node, "root");
+                    Statement statement = connection.createStatement()) {
+                statement.execute("DROP DATABASE shareddb_initial_load");
+            }
+            node.awaitReady(Duration.ofMinutes(2));
+        }
     }
 }
