@@ -136,6 +136,11 @@ final class NodeConfigReader {
         DiscoveryConfig discovery = DiscoveryConfig.read(reader);
         boolean alone = peers.isEmpty() && !discovery.given();
         int size = reader.given(Setting.CLUSTER_SIZE) ? reader.number(Setting.CLUSTER_SIZE, 1, 9) : alone ? 1 : 3;
+        for (Setting source : List.of(Setting.PEERS, Setting.DISCOVERY, Setting.DB_APPNAME)) {
+            if (alone && !reader.given(Setting.CLUSTER_SIZE) && reader.sources().isBlank(source)) {
+                reader.problem(source, "a value, or CLUSTER_SIZE=1 if this node should start a cluster of its own");
+            }
+        }
         if (alone && size > 1) {
             reader.problem(Setting.PEERS, "the other nodes, or DISCOVERY, because CLUSTER_SIZE is " + size);
         }
@@ -160,6 +165,11 @@ final class NodeConfigReader {
 
     private static AccessConfig access(SettingReader reader, Secret password) {
         String database = reader.text(Setting.INIT_DB_NAME, DATABASE, "1 to 64 characters without `, /, \\ and .");
+        if (reader.flag(Setting.SECRETS_BY_ADDRESS) && !reader.given(Setting.ALLOWED_CLIENTS)) {
+            reader.problem(
+                    Setting.SECRETS_BY_ADDRESS,
+                    "false, unless ALLOWED_CLIENTS lists the addresses that may read secrets");
+        }
         return new AccessConfig(
                 reader.text(Setting.DB_USER, USER, "1 to 80 characters without quotes, @ and \\"),
                 password,

@@ -84,12 +84,15 @@ public final class SettingSources {
     private void addEnvironment(Map<String, String> environment) {
         new TreeMap<>(environment).forEach((variable, value) -> {
             Optional<Setting> setting = Setting.ofVariable(variable);
-            if (SERVICE_VARIABLE.matcher(variable).matches()
-                    || SERVICE_URL.matcher(value).lookingAt()) {
+            if (describesService(variable, value)) {
                 return;
             }
             if (setting.isPresent()) {
-                addVariable(setting.get(), variable, value.strip());
+                String prefixed = Setting.PREFIX + setting.get();
+                String stronger = environment.getOrDefault(prefixed, "");
+                if (variable.equals(prefixed) || stronger.isBlank() || describesService(prefixed, stronger)) {
+                    addVariable(setting.get(), variable, value.strip());
+                }
             } else if (!OF_CLIENTS.contains(variable)
                     && (variable.startsWith(Setting.PREFIX)
                             || Misspelling.of(variable).isPresent())) {
@@ -98,9 +101,23 @@ public final class SettingSources {
         });
     }
 
+    private static boolean describesService(String variable, String value) {
+        return SERVICE_VARIABLE.matcher(variable).matches()
+                || (variable.endsWith("_PORT") && SERVICE_URL.matcher(value).lookingAt());
+    }
+
+    /** Tells whether a source names {@code setting} but gives it no value, as an unset variable in a template does. */
+    boolean isBlank(Setting setting) {
+        return values.containsKey(setting) && !given(setting);
+    }
+
     private void addVariable(Setting setting, String variable, String value) {
-        String former = value.isEmpty() ? null : values.put(setting, value);
-        if (former != null && !former.equals(value)) {
+        if (value.isEmpty()) {
+            values.putIfAbsent(setting, "");
+            return;
+        }
+        String former = values.put(setting, value);
+        if (former != null && !former.isEmpty() && !former.equals(value)) {
             problems.add(variable + ": given twice with different values (expected: only one variable for "
                     + setting.name() + ")");
         }
@@ -119,7 +136,8 @@ public final class SettingSources {
             String value = properties.getProperty(key).strip();
             Setting.ofKey(key)
                     .ifPresentOrElse(
-                            setting -> values.putIfAbsent(setting, value),
+                            setting ->
+                                    values.merge(setting, value, (given, inFile) -> given.isEmpty() ? inFile : given),
                             () -> unknown(
                                     key + " in " + file, Misspelling.of(key).map(Setting::key)));
         }

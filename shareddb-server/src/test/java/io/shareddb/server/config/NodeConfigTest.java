@@ -242,12 +242,20 @@ class NodeConfigTest {
     }
 
     @Test
-    void variableGivenTwiceWithDifferentValuesFails() {
+    void prefixedVariableWinsButTwoNamesOfOneSettingMustAgree() {
         Map<String, String> environment = new HashMap<>(ALONE);
-        environment.put("SHAREDDB_CLUSTER_SIZE", "2");
+        environment.putAll(Map.of("CLIENT_PORT", "1", "SHAREDDB_CLIENT_PORT", "2"));
+        assertThat(NodeConfig.read(environment, Map.of()).ports().mysql()).isEqualTo(2);
 
-        assertThat(problems(environment)).anySatisfy(problem -> assertThat(problem)
-                .startsWith("SHAREDDB_CLUSTER_SIZE: given twice with different values"));
+        environment.putAll(Map.of("ALLOWED_CLIENTS", "10.0.0.1", "WHITELIST", "10.0.0.2"));
+        assertThat(problems(environment)).singleElement().asString().startsWith("WHITELIST: ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PEERS, ''", "DISCOVERY, ''", "PEERS, tcp://db1:7071", "SECRETS_BY_ADDRESS, true"})
+    void dangerousSlipsAreRefused(String variable, String value) {
+        assertThat(problems(Map.of("DB_INIT_PASS", "secret", variable, value)))
+                .anyMatch(problem -> problem.startsWith(variable + ": "));
     }
 
     @Test

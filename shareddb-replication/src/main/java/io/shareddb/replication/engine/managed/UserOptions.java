@@ -18,13 +18,16 @@ public final class UserOptions {
     private static final Pattern MODIFIER = Pattern.compile("^((loose|skip|disable|enable|maximum|autoset)-)+");
 
     /** The options on which the operator's access, replication or durability depends. */
-    private static final Pattern RESERVED = Pattern.compile(
-            "(no-)?defaults.*|(data|base|tmp)dir|init-(file|slave|replica|rpl-role)|pid-file|socket|port|user"
-                    + "|bind-address|networking|grant-tables|name-resolve|server-id|(super-)?read-only|ssl.*"
-                    + "|event-scheduler|secure-file-priv|require-secure-transport|.*gtid.*|rpl-.*|wsrep.*"
-                    + "|log-bin.*|log-(slave|replica)-updates|log-error|sync-binlog|relay-log.*"
-                    + "|(slave|replica|replicate)-.*|binlog-(?!cache-size|stmt-cache-size).*"
-                    + "|innodb-(flush-log-at-trx-commit|buffer-pool-size|force-recovery|read-only|.*home-dir)");
+    private static final List<String> RESERVED = List.of("""
+            no-defaults datadir basedir tmpdir init-file init-slave init-replica init-rpl-role pid-file socket port
+            user bind-address networking grant-tables name-resolve server-id read-only super-read-only log-error
+            event-scheduler secure-file-priv require-secure-transport proxy-protocol-networks log-basename
+            log-slave-updates log-replica-updates sync-binlog max-binlog-size enforce-gtid-consistency
+            innodb-flush-log-at-trx-commit innodb-buffer-pool-size innodb-force-recovery innodb-read-only
+            innodb-data-home-dir innodb-log-group-home-dir""".split("\\s+"));
+
+    private static final Pattern RESERVED_GROUPS = Pattern.compile(
+            "(defaults|ssl|gtid|rpl|wsrep|log-bin|relay-log|slave|replica|binlog(?!-cache-size|-stmt-cache-size)).*");
 
     private UserOptions() {}
 
@@ -39,7 +42,10 @@ public final class UserOptions {
         int end = 0;
         while (option.find()) {
             String name = option.group(1).toLowerCase(Locale.ROOT).replace('_', '-');
-            if (RESERVED.matcher(MODIFIER.matcher(name).replaceFirst("")).matches()) {
+            String bare = MODIFIER.matcher(name).replaceFirst("");
+            // MariaDB accepts each unambiguous prefix of an option.
+            if (RESERVED_GROUPS.matcher(bare).matches()
+                    || RESERVED.stream().anyMatch(reserved -> reserved.startsWith(bare))) {
                 throw new IllegalArgumentException("no --" + name + ", because Shared DB sets that option itself");
             }
             Optional<String> value = IntStream.rangeClosed(2, 4)

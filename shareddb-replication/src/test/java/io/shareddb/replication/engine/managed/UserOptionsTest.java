@@ -18,7 +18,15 @@ class UserOptionsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"--skip-log-bin", "--loose-binlog_format=STATEMENT", "--datadir=/x", "-u root", "--a b", "--a='b"
+            strings = {
+                "--skip-log-bin",
+                "--loose-binlog_format=STATEMENT",
+                "--datadir=/x",
+                "--skip-grant",
+                "--bind=0.0.0.0",
+                "-u root",
+                "--a b",
+                "--a='b"
             })
     void reservedAndMalformedOptionsAreRefused(String text) {
         assertThatThrownBy(() -> UserOptions.parse(text)).isInstanceOf(IllegalArgumentException.class);
