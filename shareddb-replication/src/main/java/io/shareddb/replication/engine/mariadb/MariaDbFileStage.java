@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +41,12 @@ final class MariaDbFileStage implements FileStage {
     private static final int POLL_MILLIS = 100;
     private static final int POLLS_AT_REST = 5;
     private static final int FEW_PAGES = 256;
+
+    /** Gives 1 unless the applier is idle, or already waits with the next DDL statement. */
+    private static final String APPLIER_IS_BUSY = """
+            SELECT IFNULL(MAX(state NOT RLIKE '^(Waiting for work|Slave has read all)')
+              AND NOT MAX(state = 'Waiting for backup lock' AND info IS NOT NULL), 0)
+            FROM information_schema.processlist WHERE command IN ('Slave_SQL', 'Slave_worker')""";
 
     /** Of this engine alone, beside its binlog and relay log. */
     private static final Set<String> OWN =
@@ -68,6 +75,8 @@ final class MariaDbFileStage implements FileStage {
             awaitFewPages(session, progress);
             session.execute("SET SESSION lock_wait_timeout=" + LOCK_SECONDS);
             session.execute("BACKUP STAGE START");
+            session.execute("BACKUP STAGE BLOCK_DDL");
+            awaitRecordedDefinition(session, progress);
             session.execute("BACKUP STAGE BLOCK_COMMIT");
             FolderCopy copy = new FolderCopy(data, filter(session));
             for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
@@ -87,6 +96,21 @@ final class MariaDbFileStage implements FileStage {
             }
         }
         throw new EngineException("the engine's files changed during each of " + MAX_ATTEMPTS + " copies");
+    }
+
+    /**
+     * Waits until the position covers the last DDL statement. MariaDB commits the position after the statement, and a
+     * copy from between the two would execute the statement again. DDL is blocked, so at most the next transaction is
+     * affected.
+     */
+    private static void awaitRecordedDefinition(AdminSession session, Consumer<SnapshotProgress> progress) {
+        String position = session.value("SELECT @@GLOBAL.gtid_slave_pos");
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LOCK_SECONDS); // a longer transaction changes rows
+        while (System.nanoTime() - deadline < 0
+                && session.value(APPLIER_IS_BUSY).equals("1")
+                && session.value("SELECT @@GLOBAL.gtid_slave_pos").equals(position)) {
+            pause(progress);
+        }
     }
 
     private static FolderCopy.Filter filter(AdminSession session) {
