@@ -93,6 +93,11 @@ final class RelayLink implements AppliedWait, AutoCloseable {
     }
 
     @Override
+    public boolean hasUnsyncedDefinitions() {
+        return engine.hasUnsyncedDefinitions();
+    }
+
+    @Override
     public void definitionsApplied() {
         engine.syncDefinitions();
     }

@@ -85,6 +85,11 @@ public interface EngineProcess extends AutoCloseable {
     /** Records that the applier gets DDL next: a loss of power before {@link #syncDefinitions} causes distrust. */
     default void beforeDefinition() {}
 
+    /** Tells whether {@link #syncDefinitions} is due. */
+    default boolean hasUnsyncedDefinitions() {
+        return false;
+    }
+
     /** Makes the DDL that the applier has finished durable. Blocks for as long as the disk takes. */
     default void syncDefinitions() {}
 

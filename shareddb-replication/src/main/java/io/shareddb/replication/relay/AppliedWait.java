@@ -31,4 +31,9 @@ public interface AppliedWait {
 
     /** The engine has applied all definitions that it has received, and they may now be made durable. */
     default void definitionsApplied() {}
+
+    /** Tells whether the engine has received a definition that {@link #definitionsApplied} has not covered yet. */
+    default boolean hasUnsyncedDefinitions() {
+        return false;
+    }
 }

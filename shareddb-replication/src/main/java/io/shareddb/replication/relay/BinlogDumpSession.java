@@ -195,7 +195,7 @@ final class BinlogDumpSession implements Runnable {
     private void reportAppliedDefinitions() {
         EnginePosition awaited = afterDefinition;
         try {
-            if (awaited != null && (awaited.equals(from) || applied.await(awaited, CHECK))) {
+            if (awaited != null && (!applied.hasUnsyncedDefinitions() || applied.await(awaited, CHECK))) {
                 applied.definitionsApplied();
                 afterDefinition = null;
             }

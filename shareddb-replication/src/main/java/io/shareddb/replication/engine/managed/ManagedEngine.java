@@ -414,6 +414,11 @@ public final class ManagedEngine implements EngineProcess {
     }
 
     @Override
+    public boolean hasUnsyncedDefinitions() {
+        return powerLoss.hasUnsyncedDefinitions();
+    }
+
+    @Override
     public void syncDefinitions() {
         EngineFiles.run("cannot sync " + data.path(), powerLoss::syncDefinitions);
     }

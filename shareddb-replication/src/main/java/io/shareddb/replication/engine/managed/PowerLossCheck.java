@@ -60,6 +60,10 @@ final class PowerLossCheck {
         }
     }
 
+    boolean hasUnsyncedDefinitions() {
+        return Files.exists(definitionMarker);
+    }
+
     /** Makes the DDL that the applier has finished durable, together with the position in InnoDB's redo log. */
     void syncDefinitions() throws IOException {
         if (Files.notExists(definitionMarker)) {
