@@ -67,10 +67,12 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
         writing = true;
         check.run();
         try {
-            if (probes++ % NEW_FILE_EVERY == 0 && Files.isRegularFile(file)) {
-                Files.delete(file);
+            write(file);
+            if (full || probes++ % NEW_FILE_EVERY == 0) {
+                Path fresh = file.resolveSibling(file.getFileName() + ".new");
+                write(fresh);
+                Files.delete(fresh);
             }
-            write();
             failure = null;
             full = false;
         } catch (IOException e) {
@@ -81,7 +83,7 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
         }
     }
 
-    private void write() throws IOException {
+    private static void write(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             channel.write(
                     ByteBuffer.wrap((Instant.now() + System.lineSeparator()).getBytes(StandardCharsets.US_ASCII)));

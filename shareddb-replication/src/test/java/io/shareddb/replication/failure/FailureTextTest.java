@@ -24,7 +24,7 @@ class FailureTextTest {
     @Test
     void refusedConnectionIsNamed() throws IOException {
         try (Socket reserved = new Socket()) { // holds a port without listening on it
-            reserved.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0));
+            reserved.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0));
             HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + reserved.getLocalPort()))
                     .build();
             HttpClient client =
