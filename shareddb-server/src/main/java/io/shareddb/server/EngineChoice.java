@@ -72,7 +72,7 @@ final class EngineChoice {
             return EngineExamination.known(FoundEngine.NONE); // nobody asks any more
         }
         Optional<ExternalEngineConfig> external =
-                external(new EngineOwner("", local.id().value()), ExistingData.REFUSE, false);
+                external(new EngineOwner("", local.id().value()), ExistingData.REFUSE);
         return external.isEmpty()
                 ? EngineExamination.once(
                         config.nodeName(),
@@ -108,8 +108,9 @@ final class EngineChoice {
         Path data = layout.directory().resolve("data");
         if (config.engine().external().isEmpty() && Files.exists(data)) {
             throw new EngineException(data
-                    + " holds an engine's files, but this node is in no cluster yet. To adopt that database, start its"
-                    + " engine yourself and set ENGINE_HOST and ENGINE_PORT. Otherwise move the directory away");
+                    + " holds an engine's files, but this node is not in a cluster yet. To adopt that"
+                    + " database, start its engine yourself and set ENGINE_HOST and ENGINE_PORT."
+                    + " Otherwise move the directory away");
         }
     }
 
@@ -121,7 +122,7 @@ final class EngineChoice {
         return membership.adopts(config.cluster().adopt()) ? ExistingData.REPLACE : ExistingData.REFUSE;
     }
 
-    private Optional<ExternalEngineConfig> external(EngineOwner owner, ExistingData existing, boolean adopted) {
+    private Optional<ExternalEngineConfig> external(EngineOwner owner, ExistingData existing) {
         return config.engine()
                 .external()
                 .map(place -> new ExternalEngineConfig(
@@ -131,7 +132,6 @@ final class EngineChoice {
                         new OperatorFile(layout.engineAccount()),
                         owner,
                         existing,
-                        adopted,
                         connections,
                         List.of(new MariaDbExternalDialect(), new MySqlExternalDialect())));
     }
@@ -153,8 +153,7 @@ final class EngineChoice {
                 membership.clusterId(),
                 local.id().value(),
                 local.former().map(former -> former.id().value()).orElse(previousOwner()));
-        Optional<ExternalEngineConfig> external =
-                external(owner, existing(membership, local.id()), membership.adopted() != null);
+        Optional<ExternalEngineConfig> external = external(owner, existing(membership, local.id()));
         if (external.isPresent()) {
             ExternalEngine engine = new ExternalEngine(external.get(), family(external.get(), waits));
             if (!local.logBegun() && membership.member(local.id()).isPresent()) {

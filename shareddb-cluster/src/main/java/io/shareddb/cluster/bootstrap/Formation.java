@@ -199,7 +199,8 @@ public final class Formation {
         }
         if (fresh.size() > config.clusterSize()) {
             return new FormationStep.Waiting("more new nodes than CLUSTER_SIZE=" + config.clusterSize() + ": "
-                    + describe(fresh) + " (stop the extra nodes, or change CLUSTER_SIZE on all nodes)");
+                    + describe(fresh) + " (set CLUSTER_SIZE=" + fresh.size()
+                    + " on all nodes, or stop extra nodes that hold no data)");
         }
         if (fresh.size() == config.clusterSize()
                 && fresh.stream().allMatch(member -> member.kind() == NodeKind.WITNESS)) {
@@ -225,6 +226,10 @@ public final class Formation {
                 choice.adopted().orElse(null),
                 choice.replaces()));
         log.info("{} proposes to form {}", own.id(), plan.describe());
+        if (!choice.replaces().isEmpty()) {
+            log.warn("the cluster forms again from its engines, because its Raft log is lost."
+                    + " If the engines crashed too, the commits of their last second may be missing");
+        }
         return complete(plan, peers);
     }
 

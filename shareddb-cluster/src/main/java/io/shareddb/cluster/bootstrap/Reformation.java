@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
  * <ul>
  *   <li>The old cluster cannot be running elsewhere. A leader records a voter on its own engine before it promotes that
  *       voter, so no voter can be missing from all lists.
- *   <li>No acknowledged commit is lost. A leader's engine stores each commit before the client learns of it.
+ *   <li>No acknowledged commit is lost while the engines keep running, because a leader's engine commits before the
+ * client learns of it. An engine that crashed can roll back its last commits.
  * </ul>
  */
 final class Reformation {

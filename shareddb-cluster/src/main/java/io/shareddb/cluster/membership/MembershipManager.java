@@ -208,7 +208,7 @@ public final class MembershipManager {
                 .sum();
     }
 
-    /** Removes the member that lost its data directory: the previous owner of the engine, or else of the address. */
+    /** Removes the member that lost its data directory: the previous owner of the engine, or of the address. */
     private CompletionStage<Void> removePredecessor(Member joining, @Nullable FoundEngine found) {
         Members members = leading().map(LogState::committedMembers).orElseThrow(() -> refused("leadership was lost"));
         Optional<String> owner =
@@ -218,8 +218,8 @@ public final class MembershipManager {
         }
         for (PeerStatus peer : peers.get()) {
             Member former = peer.member();
-            boolean replaced =
-                    owner.map(former.id().value()::equals).orElse(former.api().equals(joining.api()));
+            boolean replaced = owner.equals(Optional.of(former.id().value()))
+                    || former.api().equals(joining.api());
             if (replaced && !former.id().equals(joining.id()) && members.has(former.id())) {
                 if (peer.reachable()) {
                     return CompletableFuture.failedFuture(

@@ -329,8 +329,8 @@ public final class ExternalEngine implements EngineProcess {
     private void resetHistory(AdminSession session, Optional<OwnerMarker> inherited, boolean keepData) {
         // After a crash in the following steps, the position must not decide which engine is the most advanced.
         inherited.ifPresent(it -> OwnerMarker.writeVoters(session, it.node(), List.of()));
-        if (inherited.isPresent() && !config.adoptedCluster()) {
-            LoadMarker.set(session); // otherwise the node would replay the history on top of the old data
+        if (inherited.isPresent() && !keepData) {
+            LoadMarker.set(session); // the old data must count neither as a base for the log nor as a complete copy
         }
         dialect.forgetHistory(session);
         if (keepData) {

@@ -13,7 +13,6 @@ import java.util.List;
  * @param operator stores the password of the operator's own account
  * @param owner the node that takes the engine
  * @param existing the treatment of data that the engine already holds
- * @param adoptedCluster whether the cluster's history starts with an adopted database
  * @param connections opens connections to the engine
  * @param dialects one dialect for each supported product
  */
@@ -24,7 +23,7 @@ public record ExternalEngineConfig(
         OperatorFile operator,
         EngineOwner owner,
         ExistingData existing,
-        boolean adoptedCluster,
+
         DataSourceFactory connections,
         List<ExternalDialect> dialects) {
     /** Returns the address for messages. */
