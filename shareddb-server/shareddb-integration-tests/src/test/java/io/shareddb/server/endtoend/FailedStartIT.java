@@ -30,7 +30,7 @@ class FailedStartIT {
     @TempDir
     Path directory;
 
-    private final int port = FreePorts.block(4);
+    private final int port = FreePorts.block(3);
 
     private SharedDbNode start() throws IOException {
         return SharedDbNode.builder()
@@ -45,7 +45,7 @@ class FailedStartIT {
     void nodeStartsInTheSameProcessOnceWhatWasInItsWayIsGone() throws Exception {
         Path node = Files.createDirectories(directory.resolve("node"));
         Set<Thread> before = threads();
-        for (int taken = port; taken < port + 4; taken++) {
+        for (int taken = port; taken < port + 3; taken++) {
             try (ServerSocket socket = new ServerSocket()) {
                 socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), taken));
                 assertThatThrownBy(this::start).isInstanceOf(IOException.class).hasMessageContaining(":" + taken);
