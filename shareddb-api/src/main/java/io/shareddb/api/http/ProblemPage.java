@@ -29,7 +29,7 @@ public final class ProblemPage {
     /** Tells whether a browser wants to display the response, and no script wants to read it. */
     public static boolean isWanted(HttpServerExchange exchange) {
         String accepted = exchange.getRequestHeaders().getFirst(Headers.ACCEPT);
-        return exchange.getRequestMethod().equals(Methods.GET) && accepted != null && accepted.startsWith("text/html,");
+        return exchange.getRequestMethod().equals(Methods.GET) && accepted != null && accepted.startsWith("text/html");
     }
 
     static byte[] of(Problem problem) {

@@ -280,7 +280,7 @@ public final class TestNode {
             for (JsonNode node :
                     JSON.readTree(send("GET", "/v1/cluster", "").body()).path("nodes")) {
                 if (node.path("name").asText().equals(name())
-                        && node.path("mysql").asText().endsWith(":" + mysqlPort())) {
+                        && node.path("ui").asText().endsWith(":" + uiPort())) {
                     return node;
                 }
             }

@@ -148,7 +148,7 @@ public final class SharedPort implements AutoCloseable {
      * channel keeps the handle of the allocator with which it first read.
      */
     private static final class ReadSize extends DefaultMaxMessagesRecvByteBufAllocator {
-        private static final int BUFFER_BYTES = 16 << 10;
+        private static final int BUFFER_BYTES = 64 << 10;
         private static final int BUFFERS_PER_READ = 16;
 
         private volatile int bytes = 1;
