@@ -155,7 +155,7 @@ class ImageIT {
                 "three nodes vote",
                 Host.LIMIT,
                 () -> Shell.ROOT
-                                .run("docker exec " + first + " shareddb status")
+                                .run("docker exec " + first + " shareddb status || true")
                                 .lines()
                                 .filter(line -> line.matches(".*(LEADING|FOLLOWING) +yes .*"))
                                 .count()

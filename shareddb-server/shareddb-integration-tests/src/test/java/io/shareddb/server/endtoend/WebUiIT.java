@@ -219,7 +219,7 @@ class WebUiIT {
                 node => {
                   new MutationObserver(() => {
                     const card = document.querySelector(`[data-box=${node}] .unreachable`);
-                    if (card?.textContent.includes('No answer')) document.body.dataset.seen = node;
+                    if (card?.textContent.includes('No response')) document.body.dataset.seen = node;
                   }).observe(document.querySelector('main'), { childList: true, attributes: true, subtree: true });
                 }""", leader.name());
         Processes.kill(leader.operatorPid());
