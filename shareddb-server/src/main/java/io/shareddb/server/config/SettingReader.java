@@ -119,7 +119,7 @@ final class SettingReader {
         Matcher matcher = BYTES.matcher(sources.text(setting));
         if (matcher.matches()) {
             long number = Long.parseLong(matcher.group(1));
-            long unit = matcher.group(3).isEmpty() ? 1000 : 1024;
+            double unit = matcher.group(3).isEmpty() ? 1000 : 1024;
             long value = (long) (number * Math.pow(unit, 2 + "MGT".indexOf(matcher.group(2))));
             if (value >= min) {
                 return value;
