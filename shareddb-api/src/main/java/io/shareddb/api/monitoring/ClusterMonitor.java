@@ -169,7 +169,9 @@ public final class ClusterMonitor implements AutoCloseable {
                 stream.publish(status(now));
             }
         } catch (RuntimeException e) {
-            log.warn("cannot poll the cluster state", e);
+            if (!thread.isShutdown()) { // A poll can fail while the node closes its parts.
+                log.warn("cannot poll the cluster state", e);
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.shareddb.replication.archive.TransactionCursor;
 import io.shareddb.replication.archive.TransactionRecord;
 import io.shareddb.replication.archive.TransactionSummary;
 import io.shareddb.replication.engine.Engine;
+import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineState;
 import io.shareddb.replication.failure.FailureText;
 import io.shareddb.replication.gtid.EnginePosition;
@@ -190,7 +191,12 @@ final class FollowerState {
             checks.failed();
             String problem = "the engine cannot follow the leader: " + e.getMessage();
             role.trouble().is(problem);
-            log.warn("{}: {} (failures={})", role.parts().own(), problem, checks.failures(), e);
+            log.warn(
+                    "{}: {} (failures={})",
+                    role.parts().own(),
+                    problem,
+                    checks.failures(),
+                    EngineException.ifUnexpected(e));
             rebuild.requestIfDiverged(e);
             if (checks.failures() % role.settings().patience() == 0
                     && role.runner().ready()) {

@@ -125,7 +125,13 @@ final class LeaderState {
             }
             return more;
         } catch (RuntimeException e) {
-            log.warn("{} cannot lead: term={} step={}", role.parts().own(), current.term(), step, e);
+            log.warn(
+                    "{} cannot lead: {} (term={} step={})",
+                    role.parts().own(),
+                    FailureText.of(e),
+                    current.term(),
+                    step,
+                    EngineException.ifUnexpected(e));
             end(now, "cannot lead, " + step + " failed: " + e.getMessage());
             rebuild.requestIfDiverged(e);
             return true;

@@ -127,7 +127,11 @@ final class LeaderSync {
         try {
             makeUp();
         } catch (RuntimeException e) {
-            log.warn("{}: cannot sync the engine's files; a power loss now would require a reseed", parts.own(), e);
+            log.warn(
+                    "{}: cannot sync the engine's files; a power loss now would require a reseed: {}",
+                    parts.own(),
+                    FailureText.of(e),
+                    EngineException.ifUnexpected(e));
         }
     }
 }

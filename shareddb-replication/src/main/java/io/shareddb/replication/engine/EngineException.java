@@ -1,6 +1,7 @@
 package io.shareddb.replication.engine;
 
 import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
 
 /** An engine did not do what it was asked; the message says what was tried, found and needed. */
 public class EngineException extends RuntimeException {
@@ -15,5 +16,15 @@ public class EngineException extends RuntimeException {
     /** The engine's error number; 0 if the engine did not refuse a statement. */
     public int errorCode() {
         return getCause() instanceof SQLException refusal ? refusal.getErrorCode() : 0;
+    }
+
+    /**
+     * Returns the exception whose stack trace belongs in the log. An engine that crashes or is stopped is normal, and
+     * its message says enough.
+     *
+     * @return null if {@code failure} is an engine's failure, and {@code failure} itself otherwise
+     */
+    public static @Nullable Throwable ifUnexpected(RuntimeException failure) {
+        return failure instanceof EngineException ? null : failure;
     }
 }
