@@ -268,7 +268,7 @@ final class ClusterMember implements AutoCloseable {
         if (logRuns && logLock.isLost()) {
             failed.accept(new IOException(layout.log() + " was deleted or replaced while the node was running"));
         }
-        engine().ifPresent(EngineProcess::killIfDataIsDeleted);
+        engine().ifPresent(EngineProcess::killIfDataIsLost);
     }
 
     private static ScheduledExecutorService ownThread(String name) {

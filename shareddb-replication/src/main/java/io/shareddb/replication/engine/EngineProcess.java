@@ -93,8 +93,8 @@ public interface EngineProcess extends AutoCloseable {
     /** Makes the DDL that the applier has finished durable. Blocks for as long as the disk takes. */
     default void syncDefinitions() {}
 
-    /** Kills a managed engine whose data directory was deleted under it. Blocks for as long as the disk takes. */
-    default void killIfDataIsDeleted() {}
+    /** Kills a managed engine whose data directory was deleted or replaced. Blocks for as long as the disk takes. */
+    default void killIfDataIsLost() {}
 
     /**
      * Asks an external engine to store the cluster's voters, so that the list survives the loss of the node's data

@@ -4,6 +4,7 @@ import io.shareddb.replication.engine.BrokenEngineException;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineVersion;
 import io.shareddb.replication.folder.DurableFiles;
+import io.shareddb.replication.folder.FileIdentity;
 import io.shareddb.replication.folder.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,9 +60,11 @@ final class DataDirectory {
         return Files.exists(path.resolve(READY));
     }
 
-    /** Tells whether the files are certainly gone. A failing disk does not count. */
-    boolean isDeleted() {
-        return Files.notExists(path.resolve(READY));
+    /** Returns a watch that notices when the present files are deleted or replaced. The accounts must exist. */
+    FileIdentity identity() {
+        FileIdentity identity = new FileIdentity(path.resolve(READY));
+        identity.isLost(); // the first call remembers the file
+        return identity;
     }
 
     void markAccountsMade() throws IOException {

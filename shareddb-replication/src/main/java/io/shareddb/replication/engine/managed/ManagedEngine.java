@@ -9,6 +9,7 @@ import io.shareddb.replication.engine.EngineFamily;
 import io.shareddb.replication.engine.EngineProcess;
 import io.shareddb.replication.engine.sql.OperatorGuard;
 import io.shareddb.replication.failure.FailureText;
+import io.shareddb.replication.folder.FileIdentity;
 import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.FileCopies;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +48,7 @@ import org.slf4j.LoggerFactory;
  * outgoing/     a copy that is being given
  * tmp/          its temporary tables
  * engine.boot   the id of the boot in which it runs
+ * engine.options  the options of its last successful start
  * engine.lock   held while an operator manages this folder
  * </pre>
  * The process survives its operator's death; the next operator ends it before it starts its own. Thread-safe: starting,
@@ -66,8 +69,9 @@ public final class ManagedEngine implements EngineProcess {
     private final EngineFamily family;
     private final EngineCopies copies;
     private final PowerLossCheck powerLoss; // guarded by this
+    private final ProvenOptions provenOptions; // guarded by this
     private volatile Optional<String> distrusted = Optional.empty();
-    private volatile @Nullable Process answered; // the last process that completed its start
+    private volatile @Nullable Started answered; // the last process that completed its start
     private volatile Supplier<EnginePosition> committed;
 
     private volatile @Nullable Process process;
@@ -77,6 +81,9 @@ public final class ManagedEngine implements EngineProcess {
     private @Nullable OperatorGuard guard; // guarded by this
     private @Nullable FileChannel lock; // guarded by this
 
+    /** A process, and the data on which it started. */
+    private record Started(Process process, FileIdentity data) {}
+
     public ManagedEngine(ManagedEngineConfig config) {
         this.config = config;
         this.program = config.binaries().product().program();
@@ -84,6 +91,7 @@ public final class ManagedEngine implements EngineProcess {
         this.committed = () -> family.position("");
         this.data = new DataDirectory(config.directory().resolve("data"), config.cache(), config.binaries());
         this.powerLoss = new PowerLossCheck(config.directory().resolve("engine.boot"), data.path(), MachineBoot.id());
+        this.provenOptions = new ProvenOptions(config);
         this.copies = new EngineCopies(
                 config.directory(),
                 data.path(),
@@ -130,8 +138,12 @@ public final class ManagedEngine implements EngineProcess {
                     data.markAccountsMade();
                 });
             }
+            EngineFiles.run("cannot write to " + config.directory(), provenOptions::record);
             guardOperator();
-            answered = process;
+            answered = new Started(Objects.requireNonNull(process), data.identity());
+        } catch (BrokenEngineException e) {
+            kill();
+            throw provenOptions.explain(e);
         } catch (EngineException | InterruptedException e) {
             kill();
             throw e;
@@ -325,11 +337,14 @@ public final class ManagedEngine implements EngineProcess {
     }
 
     @Override
-    public void killIfDataIsDeleted() {
-        Process running = answered;
-        if (running != null && running.isAlive() && data.isDeleted() && running.isAlive()) {
-            log.warn("{} was deleted; killing its engine: pid={}", data.path(), running.pid());
-            running.destroyForcibly();
+    public void killIfDataIsLost() {
+        Started started = answered;
+        if (started != null && started.data().isLost() && started.process().isAlive()) {
+            log.warn(
+                    "{} was deleted or replaced; killing its engine: pid={}",
+                    data.path(),
+                    started.process().pid());
+            started.process().destroyForcibly();
         }
     }
 

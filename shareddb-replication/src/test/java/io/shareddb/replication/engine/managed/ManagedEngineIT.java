@@ -3,6 +3,7 @@ package io.shareddb.replication.engine.managed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.shareddb.replication.engine.BrokenEngineException;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.replication.engine.TestEngine;
@@ -165,5 +166,40 @@ class ManagedEngineIT {
         assertThat(installed).isEqualTo(packaged);
         assertThatThrownBy(() -> EngineBinaries.installed(directory.resolve("mariadbd")))
                 .hasMessageContaining("is not an executable file");
+    }
+
+    /** A node reseeds after repeated {@link BrokenEngineException}s, and deletes its data to do so. */
+    @Test
+    void failureUnderNewOptionsDoesNotBlameTheData() throws Exception {
+        ManagedEngineConfig config = TestEngine.config(directory).withOptions(List.of("--long-query-time=7"));
+        try (ManagedEngine engine = new ManagedEngine(config)) {
+            engine.start();
+        }
+        try (ManagedEngine engine = new ManagedEngine(config.withOptions(List.of("--long-query-tmie=7")))) {
+            assertThatThrownBy(engine::start)
+                    .isNotInstanceOf(BrokenEngineException.class)
+                    .hasMessageContainingAll("ENGINE_OPTIONS", "long-query-tmie");
+        }
+        Files.writeString(directory.resolve("data/ibdata1"), "damaged");
+        try (ManagedEngine engine = new ManagedEngine(config)) {
+            assertThatThrownBy(engine::start).isInstanceOf(BrokenEngineException.class);
+        }
+    }
+
+    @Test
+    void engineIsKilledWhenItsDataIsReplaced() throws Exception {
+        try (ManagedEngine engine = new ManagedEngine(TestEngine.config(directory))) {
+            engine.start();
+            engine.killIfDataIsLost();
+            assertThat(engine.alive()).isTrue();
+
+            Path data = directory.resolve("data");
+            Path moved = Files.move(data, directory.resolve("moved"));
+            Files.createDirectory(data);
+            Files.copy(moved.resolve("shareddb-accounts-made"), data.resolve("shareddb-accounts-made"));
+            engine.killIfDataIsLost();
+            assertThat(engine.exited().toCompletableFuture().get(1, TimeUnit.MINUTES))
+                    .isNotZero();
+        }
     }
 }
