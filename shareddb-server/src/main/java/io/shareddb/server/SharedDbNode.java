@@ -42,6 +42,7 @@ import io.shareddb.replication.log.raft.RaftReplicatedLog;
 import io.shareddb.replication.log.transport.SharedPort;
 import io.shareddb.replication.snapshot.CopyForm;
 import io.shareddb.replication.snapshot.SnapshotSource;
+import io.shareddb.replication.tls.PendingConnections;
 import io.shareddb.server.access.Accounts;
 import io.shareddb.server.access.ClientAddresses;
 import io.shareddb.server.access.ClientTls;
@@ -214,10 +215,12 @@ public final class SharedDbNode implements AutoCloseable {
                             new PasswordInbox(layout),
                             request -> accounts(known -> known.password(request)),
                             management.audit()));
+            PendingConnections pending = new PendingConnections(SharedPort.MAX_PENDING);
             ClusterServer clusterApi = cleanup.add(
-                    "cluster API", ClusterServer.behindSharedPort(config.nodeName(), trust.tls(), new Cluster()));
+                    "cluster API",
+                    ClusterServer.behindSharedPort(pending, config.nodeName(), trust.tls(), new Cluster()));
             clusterPort = cleanup.add(
-                    "cluster port", new SharedPort(address(config.ports().api()), clusterApi.address()));
+                    "cluster port", new SharedPort(address(config.ports().api()), clusterApi.address(), pending));
         } catch (HttpBindException e) {
             cleanup.close();
             throw new IOException(e.getMessage(), e);

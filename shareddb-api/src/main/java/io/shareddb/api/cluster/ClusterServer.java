@@ -24,6 +24,7 @@ import io.shareddb.replication.gtid.EnginePosition;
 import io.shareddb.replication.snapshot.CopyForm;
 import io.shareddb.replication.snapshot.SnapshotSource;
 import io.shareddb.replication.tls.NodeTls;
+import io.shareddb.replication.tls.PendingConnections;
 import io.undertow.io.UndertowOutputStream;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
@@ -76,16 +77,26 @@ public final class ClusterServer implements AutoCloseable {
      * @throws io.shareddb.api.http.HttpBindException if the address cannot be had
      */
     public ClusterServer(InetSocketAddress bind, String self, Optional<NodeTls> tls, ClusterService service) {
-        this(bind, false, self, tls, service);
+        this(bind, Optional.empty(), self, tls, service);
     }
 
-    /** Listens on a free loopback port for connections that a {@code SharedPort} forwards with the PROXY protocol. */
-    public static ClusterServer behindSharedPort(String self, Optional<NodeTls> tls, ClusterService service) {
-        return new ClusterServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), true, self, tls, service);
+    /**
+     * Listens on a free loopback port for connections that a {@code SharedPort} forwards with the PROXY protocol.
+     *
+     * @param pending the shared port's connections; this server removes each one that delivers a request
+     */
+    public static ClusterServer behindSharedPort(
+            PendingConnections pending, String self, Optional<NodeTls> tls, ClusterService service) {
+        return new ClusterServer(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.of(pending), self, tls, service);
     }
 
     private ClusterServer(
-            InetSocketAddress bind, boolean proxied, String self, Optional<NodeTls> tls, ClusterService service) {
+            InetSocketAddress bind,
+            Optional<PendingConnections> proxied,
+            String self,
+            Optional<NodeTls> tls,
+            ClusterService service) {
         this.service = service;
         HttpHandler routes = new Routes()
                 .get("/v1/node", exchange -> JsonResponses.sendJson(exchange, 200, service.report()))
@@ -103,8 +114,11 @@ public final class ClusterServer implements AutoCloseable {
                 .blocking("POST", "/v1/management", this::management)
                 .blocking("GET", "/v1/snapshot", this::snapshot)
                 .handler();
-        this.server =
-                HttpServer.startForNodes(bind, proxied, tls, self, tls.isPresent() ? routes : withoutBrowsers(routes));
+        HttpHandler checked = tls.isPresent() ? routes : withoutBrowsers(routes);
+        this.server = HttpServer.startForNodes(bind, proxied.isPresent(), tls, self, exchange -> {
+            proxied.ifPresent(pending -> pending.remove(exchange.getSourceAddress()));
+            checked.handleRequest(exchange);
+        });
     }
 
     /** Without TLS a page could reach the port through a browser of this machine. */

@@ -189,6 +189,7 @@ public final class NettyLogTransport implements LogTransport {
 
     /** A peer's newer connection replaces its older one, which it has forgotten. */
     void accepted(NodeId peer, Channel channel) {
+        port.ifPresent(shared -> shared.authenticated(channel));
         Channel older = accepted.put(peer, channel);
         if (older != null) {
             older.close();

@@ -16,6 +16,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.NetUtil;
 import io.shareddb.protocol.transport.EventLoops;
+import io.shareddb.replication.tls.PendingConnections;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
@@ -39,10 +40,14 @@ import org.jspecify.annotations.Nullable;
 public final class SharedPort implements AutoCloseable {
     static final byte LOG_MARKER = 0;
 
+    /** The limit for connections that have not proved to come from a node. Each one can hold a read buffer. */
+    public static final int MAX_PENDING = 128;
+
     private static final int FIRST_BYTE_SECONDS = 5;
 
     private final EventLoopGroup group;
     private final InetSocketAddress second;
+    private final PendingConnections pending;
     private final Channel server;
     private volatile @Nullable NettyLogTransport log;
 
@@ -51,10 +56,12 @@ public final class SharedPort implements AutoCloseable {
      *
      * @param bind the address to listen on; port 0 selects a free port
      * @param second the address of the second server, which must expect the PROXY protocol
+     * @param pending gets every new connection; the second server must remove those that it has authenticated
      * @throws IOException if the address cannot be bound
      */
-    public SharedPort(InetSocketAddress bind, InetSocketAddress second) throws IOException {
+    public SharedPort(InetSocketAddress bind, InetSocketAddress second, PendingConnections pending) throws IOException {
         this.second = second;
+        this.pending = pending;
         this.group = EventLoops.start(1, "shareddb-port-" + bind.getPort());
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
@@ -66,6 +73,9 @@ public final class SharedPort implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        if (channel.remoteAddress() instanceof InetSocketAddress peer) {
+                            pending.add(peer, channel::isOpen, channel::close);
+                        }
                         ReadSize readSize = new ReadSize();
                         channel.config().setRecvByteBufAllocator(readSize);
                         channel.pipeline().addLast(new FirstByte(readSize));
@@ -91,6 +101,13 @@ public final class SharedPort implements AutoCloseable {
     /** Selects the transport that gets the log's connections; null closes them. */
     void deliverTo(@Nullable NettyLogTransport transport) {
         log = transport;
+    }
+
+    /** Exempts a connection of the log from the limit on pending connections. */
+    void authenticated(Channel channel) {
+        if (channel.remoteAddress() instanceof InetSocketAddress peer) {
+            pending.remove(peer);
+        }
     }
 
     private void moveToLog(Channel channel) {

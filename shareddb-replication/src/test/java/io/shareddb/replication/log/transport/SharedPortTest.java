@@ -2,6 +2,7 @@ package io.shareddb.replication.log.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.replication.tls.PendingConnections;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -25,7 +26,9 @@ class SharedPortTest {
         Arrays.fill(sent, (byte) 'x');
         try (ServerSocket second = new ServerSocket(0, 1, LOOPBACK);
                 SharedPort port = new SharedPort(
-                        new InetSocketAddress(LOOPBACK, 0), new InetSocketAddress(LOOPBACK, second.getLocalPort()))) {
+                        new InetSocketAddress(LOOPBACK, 0),
+                        new InetSocketAddress(LOOPBACK, second.getLocalPort()),
+                        new PendingConnections(1))) {
             CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> send(sent, port.address()));
             try (Socket accepted = second.accept()) {
                 byte[] received = accepted.getInputStream().readAllBytes();
@@ -37,6 +40,39 @@ class SharedPortTest {
                         .isEqualTo(-1);
             }
         }
+    }
+
+    @Test
+    @Timeout(30)
+    void onlyUnauthenticatedConnectionsAreClosedAtTheLimit() throws IOException {
+        PendingConnections pending = new PendingConnections(1);
+        try (ServerSocket second = new ServerSocket(0, 3, LOOPBACK);
+                SharedPort port = new SharedPort(
+                        new InetSocketAddress(LOOPBACK, 0),
+                        new InetSocketAddress(LOOPBACK, second.getLocalPort()),
+                        pending);
+                Socket node = knock(port);
+                Socket ofNode = second.accept()) {
+            pending.remove((InetSocketAddress) node.getLocalSocketAddress());
+            try (Socket older = knock(port);
+                    Socket ofOlder = second.accept();
+                    Socket newer = knock(port);
+                    Socket ofNewer = second.accept()) {
+                assertThat(older.getInputStream().read()).isEqualTo(-1);
+                ofOlder.getInputStream().transferTo(OutputStream.nullOutputStream()); // ends when the port closes it
+
+                ofNode.getOutputStream().write(1);
+                ofNewer.getOutputStream().write(2);
+                assertThat(node.getInputStream().read()).isEqualTo(1);
+                assertThat(newer.getInputStream().read()).isEqualTo(2);
+            }
+        }
+    }
+
+    private static Socket knock(SharedPort port) throws IOException {
+        Socket socket = new Socket(LOOPBACK, port.address().getPort());
+        socket.getOutputStream().write('x');
+        return socket;
     }
 
     private static void send(byte[] bytes, InetSocketAddress address) {
