@@ -33,6 +33,9 @@ public final class HttpServer implements AutoCloseable {
     private static final int WORKER_THREADS = 32;
     private static final int MAX_HEADER_BYTES = 16 << 10;
     private static final int MAX_PUBLIC_CONNECTIONS = 600;
+    /** Idle connections must leave room for new ones, or silent clients would block the probes. */
+    private static final int MAX_IDLE_CONNECTIONS = 500;
+
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(30);
     private static final long MAX_ENTITY_BYTES = 1 << 20;
     private static final int REQUEST_LIMIT_MILLIS = 30_000;
@@ -104,7 +107,7 @@ public final class HttpServer implements AutoCloseable {
      * @throws HttpBindException if the address cannot be bound
      */
     public static HttpServer start(InetSocketAddress bind, HttpHandler handler) {
-        return new HttpServer(bind, MAX_PUBLIC_CONNECTIONS, withWriteLimit(handler), (http, tls) -> http);
+        return startPublic(bind, handler, (http, tls) -> http);
     }
 
     /**
@@ -115,10 +118,9 @@ public final class HttpServer implements AutoCloseable {
      * @throws HttpBindException if the address cannot be bound
      */
     public static HttpServer start(InetSocketAddress bind, SSLContext context, HttpHandler handler) {
-        return new HttpServer(
+        return startPublic(
                 bind,
-                MAX_PUBLIC_CONNECTIONS,
-                withWriteLimit(handler),
+                handler,
                 (http, tls) -> new TlsDetector(http, tls.apply(context), Duration.ofMillis(REQUEST_LIMIT_MILLIS)));
     }
 
@@ -141,6 +143,15 @@ public final class HttpServer implements AutoCloseable {
                             wrapper -> wrapper.wrapExistingConnection(connection, OptionMap.EMPTY, false))
                     .orElse(connection));
         });
+    }
+
+    private static HttpServer startPublic(InetSocketAddress bind, HttpHandler handler, Opening opening) {
+        IdleConnections idle = new IdleConnections(MAX_IDLE_CONNECTIONS);
+        return new HttpServer(
+                bind,
+                MAX_PUBLIC_CONNECTIONS,
+                idle.around(withWriteLimit(handler)),
+                (http, tls) -> idle.before(opening.before(http, tls)));
     }
 
     private static HttpHandler withWriteLimit(HttpHandler handler) {
