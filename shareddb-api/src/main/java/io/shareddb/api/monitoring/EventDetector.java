@@ -3,6 +3,7 @@ package io.shareddb.api.monitoring;
 import io.shareddb.api.monitoring.ClusterEvent.Vote;
 import io.shareddb.api.operation.Operation;
 import io.shareddb.cluster.peer.DiskLevel;
+import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.replication.log.NodeId;
 import java.time.Clock;
 import java.time.Duration;
@@ -241,7 +242,7 @@ final class EventDetector {
             why = " after " + former + " stepped down or lost its quorum";
         } else {
             why = " (" + former + " " + trouble + ")";
-            level = trouble.equals(NodeView.STOPS) || trouble.equals(NodeView.WAS_STOPPED) ? "info" : "error";
+            level = trouble.equals(NodeStatus.STOPPING) || trouble.equals(NodeView.WAS_STOPPED) ? "info" : "error";
         }
         String detail = order.map(operation -> "Requested by " + operation.by() + ". ")
                         .orElse("") + "The new leader accepted writes "
@@ -263,6 +264,9 @@ final class EventDetector {
     private static String trouble(NodeView former, Instant changed) {
         if (former.state().equals(NodeView.UNREACHABLE)) {
             return former.reason().equals(NodeView.WAS_STOPPED) ? NodeView.WAS_STOPPED : NO_ANSWER;
+        }
+        if (NodeView.isStopping(former.state(), former.reason())) {
+            return NodeStatus.STOPPING;
         }
         String started = former.startedAt();
         if (started != null && Instant.parse(started).isAfter(changed.minusSeconds(2))) {

@@ -27,6 +27,9 @@ public record Health(String level, String sentence, String advice) {
         if (dataDiffer) {
             remarks.add("the self-check found differences (see shareddb cluster check --last)");
         }
+        if (leaderSays(nodes, NodeStatus.INITIALIZING)) {
+            remarks.add(NodeStatus.INITIALIZING);
+        }
         long healthy = nodes.stream().filter(NodeView::healthy).count();
         boolean writes = nodes.stream().anyMatch(node -> node.role().equals("leader"));
         String sentence = healthy + " of " + nodes.size() + (nodes.size() == 1 ? " node" : " nodes") + " healthy";

@@ -1,5 +1,6 @@
 package io.shareddb.api.monitoring;
 
+import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.replication.log.NodeId;
@@ -114,9 +115,13 @@ final class LeadershipWatch implements Consumer<RoleView> {
     }
 
     private static String describe(PeerStatus peer) {
+        NodeStatus last = peer.lastKnown();
+        if (last != null && NodeView.isStopping(last.state().name(), last.reason())) {
+            return peer.reachable() ? NodeStatus.STOPPING : NodeView.WAS_STOPPED;
+        }
         if (!peer.reachable()) {
             return "is unreachable";
         }
-        return peer.lastKnown() == null ? "" : peer.lastKnown().reason();
+        return last == null ? "" : last.reason();
     }
 }

@@ -73,9 +73,6 @@ public record NodeView(
     /** The state of a node that does not answer. */
     public static final String UNREACHABLE = "UNREACHABLE";
 
-    /** The reason that a node gives while it is stopped in order. */
-    static final String STOPS = "stops";
-
     /** The reason of a node that does not answer, and said that last. */
     static final String WAS_STOPPED = "was stopped";
 
@@ -116,6 +113,12 @@ public record NodeView(
         return state.equals(NodeState.LEADING.name()) || state.equals(NodeState.FOLLOWING.name());
     }
 
+    /** Tells whether a node is in a graceful shutdown, or has completed one. */
+    static boolean isStopping(String state, String reason) {
+        return state.equals(NodeState.STOPPED.name())
+                || (state.equals(NodeState.DRAINING.name()) && reason.startsWith(NodeStatus.STOPPING));
+    }
+
     /** How a node is to be shown, beside its member and its status. */
     record Context(NodeNames names, Optional<Members> members, long committedSeq) {
         NodeView own(Member member, NodeStatus status, @Nullable NodeFigures figures) {
@@ -146,8 +149,7 @@ public record NodeView(
 
         private static String absence(PeerStatus peer) {
             NodeStatus last = peer.lastKnown();
-            boolean stopped = last != null
-                    && (last.state() == NodeState.STOPPED || last.reason().equals(STOPS));
+            boolean stopped = last != null && isStopping(last.state().name(), last.reason());
             return stopped ? WAS_STOPPED : peer.problem();
         }
 

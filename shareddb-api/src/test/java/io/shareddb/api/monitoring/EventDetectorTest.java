@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Node2 has just taken over from node1. */
 class EventDetectorTest {
@@ -33,7 +35,14 @@ class EventDetectorTest {
         return new NodeStatus(state, "", 5, B, state == NodeState.LEADING, true, 12, 12, 0, 42, null, null, null);
     }
 
-    private record Seen(boolean formerAnswers) implements ClusterState {
+    private record Seen(boolean formerAnswers, NodeStatus former, NodeStatus status) implements ClusterState {
+        Seen(boolean formerAnswers) {
+            this(
+                    formerAnswers,
+                    EventDetectorTest.status(NodeState.FOLLOWING),
+                    EventDetectorTest.status(NodeState.LEADING));
+        }
+
         @Override
         public String clusterName() {
             return "shop";
@@ -54,11 +63,6 @@ class EventDetectorTest {
         }
 
         @Override
-        public NodeStatus status() {
-            return EventDetectorTest.status(NodeState.LEADING);
-        }
-
-        @Override
         public Optional<Members> log() {
             return Optional.of(Members.voting(List.of(A, B, C)));
         }
@@ -67,7 +71,7 @@ class EventDetectorTest {
         public List<PeerStatus> peers() {
             NodeStatus follows = EventDetectorTest.status(NodeState.FOLLOWING);
             return List.of(
-                    new PeerStatus(member(A, 1), formerAnswers, follows, Duration.ofSeconds(9), "connection refused"),
+                    new PeerStatus(member(A, 1), formerAnswers, former, Duration.ofSeconds(9), "connection refused"),
                     new PeerStatus(member(C, 3), true, follows, Duration.ZERO, ""));
         }
     }
@@ -111,5 +115,25 @@ class EventDetectorTest {
         assertThat(event.text()).isEqualTo("node2 became the leader (switchover from node1)");
         assertThat(event.detail()).startsWith("Requested by dan.");
         assertThat(event.level()).isEqualTo("info");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void gracefulStopOfTheFormerLeaderIsNoError(boolean stillAnswers) {
+        NodeStatus stopping =
+                status(NodeState.DRAINING).because(NodeStatus.STOPPING).because(NodeStatus.INITIALIZING);
+        ClusterEvent event = change(new Seen(stillAnswers, stopping, status(NodeState.LEADING)), List.of());
+        assertThat(event.text()).endsWith(stillAnswers ? "(node1 is stopping)" : "(node1 was stopped)");
+        assertThat(event.level()).isEqualTo("info");
+    }
+
+    @Test
+    void clusterWithIncompleteInitialDataIsNotReportedAsHealthy() {
+        Seen state = new Seen(
+                true, status(NodeState.FOLLOWING), status(NodeState.LEADING).because(NodeStatus.INITIALIZING));
+        Health health =
+                ClusterView.of(state, null, Map.of(), null, "1.0", false).health();
+        assertThat(health.level()).isEqualTo("warn");
+        assertThat(health.sentence()).endsWith(NodeStatus.INITIALIZING);
     }
 }

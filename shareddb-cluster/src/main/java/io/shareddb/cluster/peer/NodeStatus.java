@@ -38,6 +38,9 @@ public record NodeStatus(
     /** Stands in the reason while no account is left with which a client could log in. */
     public static final String LOCKED_OUT = "no client can log in";
 
+    /** Begins the reason of a draining node that is shutting down. */
+    public static final String STOPPING = "is stopping";
+
     /** Part of the reason until the initial database exists and the initial SQL files have run. */
     public static final String INITIALIZING = "the initial data is not complete";
 

@@ -1,6 +1,7 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.NodeState;
+import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.replication.log.RemovedException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -108,7 +109,7 @@ final class RoleDescription {
             case FOLLOWING -> current == null ? "" : "taking over as leader: " + current.next();
             case STALLED -> following.stall();
             case LEADING -> now.draining() ? "drained, but no other node can lead" : "";
-            case DRAINING -> now.stopping() ? "stops" : "drained: this node does not become the leader";
+            case DRAINING -> now.stopping() ? NodeStatus.STOPPING : "drained: this node does not become the leader";
             case STOPPED -> "";
         };
     }
