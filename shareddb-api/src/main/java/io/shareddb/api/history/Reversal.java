@@ -165,7 +165,8 @@ final class Reversal {
 
     private List<Check> checks(long rows) {
         List<Check> checks = new ArrayList<>();
-        checks.add(new Check("ok", rows + " rows will get their previous values."));
+        String subject = rows == 1 ? "1 row will get its" : rows + " rows will get their";
+        checks.add(new Check("ok", subject + " previous values."));
         if (!conflicts.isEmpty()) {
             checks.add(new Check(
                     allowed() ? "warn" : "error",

@@ -87,6 +87,9 @@ public record Health(String level, String sentence, String advice) {
     }
 
     private static String advice(boolean writes, Quorum quorum) {
+        if (!writes && quorum.voters() == 0) {
+            return "Writes wait until this node has formed or joined a cluster.";
+        }
         if (!writes) {
             return quorum.alive() < quorum.needed()
                     ? "Writes need " + quorum.needed() + " of " + quorum.voters() + " voters, and " + quorum.alive()

@@ -171,7 +171,7 @@ public final class OperationRegistry implements AutoCloseable {
                     started.toString(),
                     null,
                     Operation.RUNNING,
-                    "starts",
+                    "starting",
                     null,
                     null,
                     true,
