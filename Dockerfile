@@ -44,6 +44,8 @@ ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     ENGINE_BINARY=/usr/sbin/mariadbd \
     INIT_SQL_DIR=/docker-entrypoint-initdb.d
 USER 7071:7071
+# Commands such as "shareddb support-bundle" write to the working directory.
+WORKDIR /data
 VOLUME /data
 EXPOSE 3307 7071 8008
 HEALTHCHECK --interval=5s --timeout=5s --start-period=5m --retries=6 CMD ["shareddb-healthcheck"]

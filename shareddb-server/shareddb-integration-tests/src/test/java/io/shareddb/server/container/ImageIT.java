@@ -125,6 +125,10 @@ class ImageIT {
             String cli = "docker exec " + node.getContainerId() + " shareddb ";
             shell.run(cli + "backup create --wait");
             assertThat(shell.run(cli + "backup verify manual --wait")).contains("verified");
+            assertThat(data.resolve(shell.run(cli + "support-bundle"))).isNotEmptyFile();
+            String reset = shell.run(cli + "account reset-password");
+            String newPassword = reset.substring(reset.lastIndexOf(' ') + 1);
+            Host.awaitValue(node.getMappedPort(3307), newPassword, "SELECT id FROM shop.t", "7");
             assertThat(node.getLogs()).doesNotContain(" ERROR ", "\tat ");
         }
     }
