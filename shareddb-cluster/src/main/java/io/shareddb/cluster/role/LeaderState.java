@@ -19,6 +19,7 @@ final class LeaderState {
     private static final Duration GIVE_AWAY = Duration.ofSeconds(3);
 
     private static final Duration SOON = Duration.ofMillis(50);
+    private static final int MAX_DOUBLINGS = 3;
 
     private final RoleContext role;
     private final LeadershipTransfer handOver;
@@ -33,6 +34,7 @@ final class LeaderState {
     private long failedTerm;
     private long failedUntilNanos;
     private int failedGeneration;
+    private int openTimeouts; // since this node last became writable
 
     LeaderState(
             RoleContext role, LeadershipTransfer handOver, FollowerState following, Rebuild rebuild, LeaderSync sync) {
@@ -97,8 +99,7 @@ final class LeaderState {
                 role.thread().nanoTime(),
                 role.wake());
         openingSinceNanos = role.thread().nanoTime();
-        Duration limit =
-                following.ahead() ? role.settings().open() : role.settings().takeover();
+        Duration limit = following.ahead() ? openLimit() : role.settings().takeover();
         role.thread().schedule(limit, role.wake());
         return true;
     }
@@ -116,7 +117,7 @@ final class LeaderState {
         Promotion.Step step = current.next();
         if (step == Promotion.Step.STOP_FOLLOWING) { // nothing that follows depends on how far the engine was behind
             openingSinceNanos = role.thread().nanoTime();
-            role.thread().schedule(role.settings().open(), role.wake());
+            role.thread().schedule(openLimit(), role.wake());
         }
         try {
             boolean more = current.advance();
@@ -152,6 +153,7 @@ final class LeaderState {
         following.arrived();
         handOver.leads();
         failedTerm = 0;
+        openTimeouts = 0;
         grouping.restart();
         sync.restart();
         leadingSinceNanos = role.thread().nanoTime();
@@ -209,18 +211,28 @@ final class LeaderState {
         if (!current.stoppedFollowing() && reasonToYield() != null) {
             return reasonToYield();
         }
-        RoleSettings settings = role.settings();
         long index = role.parts().archive().committed().logIndex();
         if (current.next() == Promotion.Step.AWAIT_CAPTURED
                 && index != capturedIndex) { // may be much, and is on its way
             capturedIndex = index;
             openingSinceNanos = role.thread().nanoTime();
-            role.thread().schedule(settings.open(), role.wake());
+            role.thread().schedule(openLimit(), role.wake());
         }
+        return isLate(current) ? "not writable after " + limit(current).toMillis() + "ms, at " + current.next() : null;
+    }
+
+    private boolean isLate(Promotion current) {
         long since = current.stoppedFollowing() ? openingSinceNanos : current.startedNanos();
-        Duration limit = current.stoppedFollowing() ? settings.open() : settings.takeover();
-        boolean late = role.thread().nanoTime() - since >= limit.toNanos();
-        return late ? "not writable after " + limit.toMillis() + "ms, at " + current.next() : null;
+        return role.thread().nanoTime() - since >= limit(current).toNanos();
+    }
+
+    private Duration limit(Promotion current) {
+        return current.stoppedFollowing() ? openLimit() : role.settings().takeover();
+    }
+
+    /** Returns the time to become writable. It doubles after each timeout, so that a slow machine can still lead. */
+    private Duration openLimit() {
+        return role.settings().open().multipliedBy(1L << Math.min(openTimeouts, MAX_DOUBLINGS));
     }
 
     /** Fences first; then the engine is made to follow again, by force where commits are stuck in it. */
@@ -228,6 +240,9 @@ final class LeaderState {
         Promotion former = takeover;
         if (former == null) {
             return;
+        }
+        if (!former.done() && former.stoppedFollowing() && isLate(former)) {
+            openTimeouts++;
         }
         takeover = null;
         role.trouble().is(reason);

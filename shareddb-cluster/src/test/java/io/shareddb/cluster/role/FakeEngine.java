@@ -54,6 +54,7 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
     boolean stuckCommit;
     Optional<String> followError = Optional.empty();
     CompletableFuture<Void> opening = new CompletableFuture<>();
+    Duration openingTime = Duration.ZERO;
     boolean opensAtOnce = true;
     boolean catchesUp = true;
     boolean refusesTransactions;
@@ -350,6 +351,7 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
             @Override
             public CompletionStage<Void> openEpoch() {
                 called("openEpoch");
+                thread.blocked(openingTime);
                 if (opensAtOnce) {
                     archive.openEpoch(epoch, RoleFixture.OWN.value());
                     answer.complete(null);

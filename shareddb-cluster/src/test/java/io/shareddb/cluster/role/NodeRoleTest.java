@@ -535,6 +535,14 @@ class NodeRoleTest {
     }
 
     @Test
+    void slowMachineBecomesTheLeaderAfterTimeouts() {
+        node.start();
+        node.engine.openingTime = RoleSettings.defaults().open().multipliedBy(3);
+        node.elect(2);
+        node.awaitLeading();
+    }
+
+    @Test
     void anyStepMayFailOnce() {
         disturbEachStep(fixture -> {
             throw new EngineException("lost connection");
