@@ -45,7 +45,7 @@ final class WatchedContext extends SSLContext {
                     host,
                     port,
                     failure -> tls.explain(failure).ifPresent(why -> refused(host, port, why)),
-                    () -> refused(host, port, tls.refusesUs("the peer closed the connection")));
+                    () -> refused(host, port, tls.closedDuringHandshake()));
         }
 
         private void refused(String host, int port, String why) {

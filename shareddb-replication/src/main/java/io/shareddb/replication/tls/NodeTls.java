@@ -215,6 +215,12 @@ public final class NodeTls {
         return "it rejects this node's certificate (" + how + "): " + advice;
     }
 
+    /** Explains a handshake that the peer abandoned. The JDK's HTTP client sends no alert that would tell the cause. */
+    public String closedDuringHandshake() {
+        return "it closed the connection during the TLS handshake, because it timed out or because it rejects this"
+                + " node's certificate: " + advice;
+    }
+
     /** All that a message may name of this: nothing of keys. */
     @Override
     public String toString() {

@@ -78,7 +78,7 @@ final class BackupCommands {
                         .filter(item -> item.hasNonNull("seq"))
                         .findFirst()
                         .map(last -> " Last backup: " + Figures.time(last.path("at")) + ".")
-                        .orElse(" No backup exists.")
+                        .orElse(" No reachable node has a backup of this cluster.")
                 + (next.isTextual()
                         ? " Next backup: " + Figures.time(next) + "."
                         : " No backup is scheduled (BACKUP_AT is off).");
