@@ -189,7 +189,7 @@ public final class ManagedEngine implements EngineProcess {
 
     /** First a greeting, then a query: connecting to a server that is not there yet is cheap, logging in is not. */
     private void awaitAnswer(long deadline) throws InterruptedException {
-        while (!greets()) {
+        while (!greets() || !acceptsLogin()) {
             Process started = process;
             if (started == null || started.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
                 throw new BrokenEngineException("the engine exited during startup, exit code "
@@ -200,16 +200,29 @@ public final class ManagedEngine implements EngineProcess {
                         + config.startTimeout().toSeconds() + "s; " + EngineLog.tail(logFile()));
             }
         }
+    }
+
+    /** Returns false if the login timed out, which indicates a busy machine and says nothing about the data. */
+    private boolean acceptsLogin() {
         try (Connection connection = access().administration().getConnection();
                 var statement = connection.createStatement()) {
             statement.execute("SELECT 1");
             Files.deleteIfExists(config.directory().resolve("engine-init.sql"));
+            return true;
         } catch (SQLException | IOException e) {
+            if (e instanceof SQLException failure && isConnectionFailure(failure)) {
+                return false;
+            }
             throw new BrokenEngineException(
                     "the engine on port " + config.port() + " refuses the operator's login: " + e.getMessage() + "; "
                             + EngineLog.tail(logFile()),
                     e);
         }
+    }
+
+    /** A pool reports a timeout without an SQLSTATE, or with that of its last attempt. */
+    private static boolean isConnectionFailure(SQLException failure) {
+        return failure.getSQLState() == null || failure.getSQLState().startsWith("08");
     }
 
     private boolean greets() {

@@ -3,17 +3,24 @@ package io.shareddb.replication.engine.managed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mysql.cj.jdbc.MysqlDataSource;
+import io.shareddb.replication.engine.DataSourceFactory;
 import io.shareddb.replication.engine.EngineException;
 import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.replication.engine.TestConnections;
 import io.shareddb.replication.engine.TestEngine;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -80,6 +87,38 @@ class ManagedEngineIT {
             engine.administration().prepare();
             engine.administration().prepareToLead(1);
             assertThat(engine.query("SELECT @@GLOBAL." + enabled)).containsExactly(List.of("1"));
+        }
+    }
+
+    @Test
+    void retriesALoginThatTimedOutDuringStartup() throws Exception {
+        ManagedEngineConfig usual = TestEngine.config(directory);
+        AtomicInteger logins = new AtomicInteger();
+        DataSourceFactory busy = (host, port, account) -> new DataSourceFactory.Connections() {
+            @Override
+            public DataSource dataSource() {
+                return new MysqlDataSource() {
+                    private static final long serialVersionUID = 1;
+
+                    @Override
+                    public Connection getConnection() throws SQLException {
+                        if (logins.incrementAndGet() == 1) {
+                            throw new SQLTransientConnectionException("request timed out");
+                        }
+                        return TestConnections.of(host, port, account).getConnection();
+                    }
+                };
+            }
+
+            @Override
+            public void close() {}
+        };
+        ManagedEngineConfig config = ManagedEngineConfig.of(
+                        directory, usual.cache(), usual.binaries(), usual.port(), usual.clients(), busy)
+                .withOptions(usual.options());
+        try (ManagedEngine engine = new ManagedEngine(config)) {
+            engine.start();
+            assertThat(engine.alive()).isTrue();
         }
     }
 
