@@ -71,7 +71,8 @@ record RowKey(List<TableStructure.Field> columns, List<String> values) {
     static void bind(PreparedStatement statement, int index, TableStructure.Field column, String text)
             throws SQLException {
         switch (column.form()) {
-            case INTEGER, DECIMAL, FLOAT, BIT -> statement.setBigDecimal(index, number(column, text));
+            case INTEGER, DECIMAL, BIT -> statement.setBigDecimal(index, number(column, text));
+            case FLOAT -> statement.setDouble(index, approximate(column, text));
             case BINARY -> statement.setBytes(index, Values.bytes(column.name(), text));
             case TEXT, JSON -> statement.setString(index, checked(column, text));
         }
@@ -87,6 +88,15 @@ record RowKey(List<TableStructure.Field> columns, List<String> values) {
                     + (date ? "2026-12-31 or 2026-12-31 23:59:59, without a time zone)" : "23:59:59)")));
         }
         return text;
+    }
+
+    /** A decimal literal would not do, because engines cut it to 65 digits and then compare another number. */
+    private static double approximate(TableStructure.Field column, String text) {
+        double number = number(column, text).doubleValue();
+        if (Double.isInfinite(number)) {
+            throw new ProblemException(Problem.badRequest(column.name() + ": " + text + " is out of range"));
+        }
+        return number;
     }
 
     private static BigDecimal number(TableStructure.Field column, String text) {

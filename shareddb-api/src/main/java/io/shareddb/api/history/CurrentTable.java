@@ -18,6 +18,7 @@ import java.util.Map;
  * @param columns names in order
  * @param types the type of each column, in the form of {@link ColumnTypeName} for numbers and times
  * @param generated names of the columns that the engine computes
+ * @param tableType the type in {@code information_schema.tables}, or empty if the table no longer exists
  * @param cascades foreign keys that change other rows along with this table's
  * @param charsets the name of the character set of each collation that the table had then
  */
@@ -27,6 +28,7 @@ record CurrentTable(
         List<String> generated,
         boolean hasTriggers,
         boolean transactional,
+        String tableType,
         List<Cascade> cascades,
         Map<Integer, String> charsets) {
     private static final String COLUMNS =
@@ -36,6 +38,8 @@ record CurrentTable(
             "SELECT trigger_name FROM information_schema.triggers WHERE event_object_schema=? AND event_object_table=?";
     private static final String INNODB =
             "SELECT 1 FROM information_schema.tables WHERE table_schema=? AND table_name=? AND engine='InnoDB'";
+    private static final String TABLE_TYPE =
+            "SELECT table_type FROM information_schema.tables WHERE table_schema=? AND table_name=?";
     private static final String CASCADES = "SELECT constraint_schema, table_name, constraint_name, update_rule"
             + " FROM information_schema.referential_constraints"
             + " WHERE unique_constraint_schema=? AND referenced_table_name=?"
@@ -69,8 +73,17 @@ record CurrentTable(
                 column(rows(catalog, COLUMNS + " AND generation_expression<>''", name), 0),
                 !rows(catalog, TRIGGERS, name).isEmpty(),
                 !rows(catalog, INNODB, name).isEmpty(),
+                String.join("", column(rows(catalog, TABLE_TYPE, name), 0)),
                 cascades,
                 charsets(catalog, then));
+    }
+
+    boolean isVersioned() {
+        return tableType.equals("SYSTEM VERSIONED");
+    }
+
+    boolean isSequence() {
+        return tableType.equals("SEQUENCE");
     }
 
     private static Map<Integer, String> charsets(Connection catalog, TableMapEvent then) throws SQLException {

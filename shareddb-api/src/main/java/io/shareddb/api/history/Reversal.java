@@ -215,6 +215,9 @@ final class Reversal {
             throw refused("the transaction changed accounts, API tokens, secrets or the audit log");
         }
         logged = prepare();
+        if (tables.values().stream().allMatch(table -> table.current().isSequence())) {
+            throw refused("the transaction only advanced a sequence, which cannot be undone");
+        }
         run("SET time_zone='+00:00', sql_mode='NO_AUTO_VALUE_ON_ZERO,STRICT_ALL_TABLES,ALLOW_INVALID_DATES',"
                 + " sql_safe_updates=0, sql_auto_is_null=0, foreign_key_checks=1, unique_checks=1,"
                 + " completion_type='NO_CHAIN'");
@@ -223,7 +226,10 @@ final class Reversal {
                 whole.tables().stream().map(TableCounts::name).collect(Collectors.toSet());
         for (int i = changes.size() - 1; i >= 0; i--) {
             ExactChange change = changes.get(i);
-            count(change, table(change.table()).plan(change.change(), changedTables));
+            RevertedTable table = table(change.table());
+            if (!table.current().isSequence()) { // a sequence keeps its position, like an AUTO_INCREMENT counter
+                count(change, table.plan(change.change(), changedTables));
+            }
         }
     }
 
@@ -235,6 +241,9 @@ final class Reversal {
         for (int i = changes.size() - 1; i >= 0 && allowed(); i--) {
             ExactChange change = changes.get(i);
             RevertedTable table = table(change.table());
+            if (table.current().isSequence()) {
+                continue;
+            }
             if (change.foreignKeyChecks() != foreignKeyChecks) {
                 foreignKeyChecks = change.foreignKeyChecks();
                 run("SET foreign_key_checks=" + (foreignKeyChecks ? 1 : 0));

@@ -109,9 +109,7 @@ final class RevertedTable {
         boolean same = current.hasTriggers()
                 ? then.equals(current.columns())
                 : Set.copyOf(then).equals(Set.copyOf(current.columns()));
-        if (!same
-                && then.containsAll(List.of("row_start", "row_end"))
-                && !current.columns().contains("row_end")) {
+        if (current.isVersioned()) {
             throw refused.apply(table.name() + " is system-versioned; read its previous rows with FOR SYSTEM_TIME");
         }
         if (!same) {

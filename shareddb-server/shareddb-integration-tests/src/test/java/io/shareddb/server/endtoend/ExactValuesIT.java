@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.replication.engine.EngineUnderTest;
+import io.shareddb.testing.Tags;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +75,37 @@ class ExactValuesIT {
             assertThat(db.column("SELECT id FROM t")).as(engine).isEmpty();
             db.execute("DROP TABLE t");
         }
+    }
+
+    @Test
+    void dataApiFindsVeryLargeAndVerySmallDoubles() throws Exception {
+        db.execute("CREATE TABLE t (v DOUBLE PRIMARY KEY, n INT)");
+        db.execute("INSERT INTO t VALUES (0, 1), (1e-100, 2), (1e300, 3)");
+        assertThat(db.rows("t", "filter=v:eq:1e-100").at("/rows/0/1").asInt()).isEqualTo(2);
+        assertThat(db.rows("t", "filter=v:eq:1e300").at("/rows/0/1").asInt()).isEqualTo(3);
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void undoIsRefusedForASystemVersionedTableWithNamedPeriodColumns() throws Exception {
+        db.execute(
+                "CREATE TABLE t (id INT PRIMARY KEY, s TIMESTAMP(6) AS ROW START, e TIMESTAMP(6) AS ROW END,"
+                        + " PERIOD FOR SYSTEM_TIME (s, e)) WITH SYSTEM VERSIONING",
+                "INSERT INTO t (id) VALUES (1)",
+                "DELETE FROM t");
+        assertThat(db.undo(db.seq(), false).text()).contains("is system-versioned");
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void undoDeletesRowsWhoseKeysCameFromASequence() throws Exception {
+        db.execute(
+                "CREATE SEQUENCE ids NOCACHE",
+                "CREATE TABLE t (id INT PRIMARY KEY DEFAULT NEXTVAL(ids))",
+                "INSERT INTO t VALUES (), ()");
+        db.undoLast();
+        db.execute("INSERT INTO t VALUES ()");
+        assertThat(db.column("SELECT id FROM t")).containsExactly("3");
     }
 
     @Test
