@@ -97,6 +97,7 @@ class ManagedEngineIT {
         DataSourceFactory busy = (host, port, account) -> new DataSourceFactory.Connections() {
             @Override
             public DataSource dataSource() {
+                DataSource real = TestConnections.of(host, port, account);
                 return new MysqlDataSource() {
                     private static final long serialVersionUID = 1;
 
@@ -105,7 +106,7 @@ class ManagedEngineIT {
                         if (logins.incrementAndGet() == 1) {
                             throw new SQLTransientConnectionException("request timed out");
                         }
-                        return TestConnections.of(host, port, account).getConnection();
+                        return real.getConnection();
                     }
                 };
             }
