@@ -380,7 +380,9 @@ public final class SharedDbNode implements AutoCloseable {
         proxy.change(ProxySettings.of(now, listed, ClientTls.NONE));
     }
 
-    /** {@code listener} gets the configuration, now and whenever it is changed for the whole cluster; must not block. */
+    /**
+     * {@code listener} gets the configuration, now and whenever it is changed for the whole cluster; must not block.
+     */
     public void onChange(Consumer<NodeConfig> listener) {
         settings.onChange(listener);
     }
