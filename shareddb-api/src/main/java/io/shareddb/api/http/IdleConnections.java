@@ -26,12 +26,20 @@ final class IdleConnections {
         };
     }
 
-    /** Exempts a connection while {@code next} serves a request on it. */
+    /**
+     * Exempts a connection while {@code next} serves a request on it. A response that precedes the end of its request
+     * ends the exemption, because Undertow then waits for the rest of the body without a time limit.
+     */
     HttpHandler around(HttpHandler next) {
         return exchange -> {
             InetSocketAddress peer = exchange.getSourceAddress();
             ServerConnection connection = exchange.getConnection();
             idle.remove(peer);
+            exchange.addResponseCommitListener(answered -> {
+                if (!answered.isRequestComplete()) {
+                    add(peer, connection.getIoThread(), connection);
+                }
+            });
             exchange.addExchangeCompleteListener((completed, listeners) -> {
                 if (completed.isPersistent() && connection.isOpen()) {
                     add(peer, connection.getIoThread(), connection);

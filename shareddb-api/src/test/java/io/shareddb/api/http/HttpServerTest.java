@@ -9,22 +9,25 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpServerTest {
     /** More than the server accepts at once. */
     private static final int IDLE_CLIENTS = 610;
 
-    @Test
-    void idleConnectionsDoNotLockOutANewClient() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100})
+    void idleConnectionsDoNotLockOutANewClient(int withheldBodyBytes) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         List<Socket> clients = new ArrayList<>();
-        try (HttpServer server = HttpServer.start(new InetSocketAddress(loopback, 0), exchange -> {})) {
+        try (HttpServer server = HttpServer.start(
+                new InetSocketAddress(loopback, 0), exchange -> JsonResponses.sendJson(exchange, 200, "ok"))) {
             for (int i = 0; i < IDLE_CLIENTS; i++) {
                 Socket client = new Socket(loopback, server.address().getPort());
                 clients.add(client);
-                if (i % 2 == 1) {
-                    assertAnswered(client);
+                if (withheldBodyBytes > 0 || i % 2 == 1) {
+                    assertAnswered(client, withheldBodyBytes);
                 }
             }
         } finally {
@@ -34,9 +37,10 @@ class HttpServerTest {
         }
     }
 
-    private static void assertAnswered(Socket client) throws IOException {
+    private static void assertAnswered(Socket client, int withheldBodyBytes) throws IOException {
         client.setSoTimeout(60_000); // shorter than the server's own limit for idle connections
-        client.getOutputStream().write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        String request = "GET / HTTP/1.1\r\nHost: a\r\nContent-Length: " + withheldBodyBytes + "\r\n\r\n";
+        client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         assertThat(client.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
     }
 }
