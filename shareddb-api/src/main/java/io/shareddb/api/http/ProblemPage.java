@@ -33,8 +33,16 @@ public final class ProblemPage {
     }
 
     static byte[] of(Problem problem) {
-        return PAGE.formatted(escape(problem.title()), escape(problem.detail()), escape(problem.remedy()))
-                .getBytes(StandardCharsets.UTF_8);
+        return page(problem.title(), problem.detail(), problem.remedy());
+    }
+
+    /** Ends {@code exchange} with a page in the same layout, for a response that is not a problem. */
+    public static void send(HttpServerExchange exchange, int status, String title, String text) {
+        JsonResponses.send(exchange, status, MEDIA_TYPE, page(title, text, null));
+    }
+
+    private static byte[] page(String title, String text, @Nullable String advice) {
+        return PAGE.formatted(escape(title), escape(text), escape(advice)).getBytes(StandardCharsets.UTF_8);
     }
 
     private static String escape(@Nullable String text) {

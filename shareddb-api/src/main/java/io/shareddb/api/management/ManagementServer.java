@@ -17,6 +17,7 @@ import io.shareddb.api.http.CrossSiteCheck;
 import io.shareddb.api.http.HttpServer;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.http.ProblemPage;
 import io.shareddb.api.http.Routes;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.NodeKind;
@@ -200,8 +201,14 @@ public final class ManagementServer implements AutoCloseable {
 
     private void probe(HttpServerExchange exchange, boolean ok) {
         NodeStatus status = service.status();
-        Probe answer = new Probe(ok, status.state().name(), status.reason());
-        JsonResponses.sendJson(exchange, ok ? 200 : 503, answer);
+        int code = ok ? 200 : 503;
+        if (ProblemPage.isWanted(exchange)) {
+            String reason = status.reason().isEmpty() ? "" : " (" + status.reason() + ")";
+            String title = "The probe " + exchange.getRequestPath() + (ok ? " succeeded" : " failed");
+            ProblemPage.send(exchange, code, title, "The state of this node is " + status.state() + reason + ".");
+        } else {
+            JsonResponses.sendJson(exchange, code, new Probe(ok, status.state().name(), status.reason()));
+        }
     }
 
     @Override

@@ -388,6 +388,18 @@ class ManagementServerTest {
     }
 
     @Test
+    void browserGetsAProbeAsAPage() throws Exception {
+        HttpRequest browser = HttpRequest.newBuilder(uri("/readyz"))
+                .header("Accept", "text/html,*/*;q=0.8")
+                .build();
+        assertThat(send(browser).statusCode()).isEqualTo(200);
+        status = new NodeStatus(NodeState.RESEEDING, "<b>", 5, null, false, false, 12, 0, 0, 42, null, null, null);
+        HttpResponse<String> page = send(browser);
+        assertThat(page.statusCode()).isEqualTo(503);
+        assertThat(page.body()).contains("<h1>The probe /readyz failed</h1>", "RESEEDING (&lt;b&gt;)");
+    }
+
+    @Test
     void probesFollowTheRole() throws Exception {
         assertThat(get("/livez").statusCode()).isEqualTo(200);
         assertThat(get("/readyz").statusCode()).isEqualTo(200);
