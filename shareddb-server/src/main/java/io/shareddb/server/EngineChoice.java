@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,7 @@ final class EngineChoice {
     private final NodeConfig config;
     private final NodeLayout layout;
     private final DataSourceFactory connections;
+    private @Nullable EngineBinaries binaries; // guarded by this
 
     EngineChoice(NodeConfig config, NodeLayout layout, DataSourceFactory connections) {
         this.config = config;
@@ -62,7 +64,7 @@ final class EngineChoice {
     /** Looks at what can be wrong on this machine, before anybody is talked to. */
     void check() {
         if (config.engine().external().isEmpty()) {
-            var unused = binaries(config.engine());
+            var unused = binaries();
         }
     }
 
@@ -75,8 +77,7 @@ final class EngineChoice {
                 external(new EngineOwner("", local.id().value()), ExistingData.REFUSE);
         return external.isEmpty()
                 ? EngineExamination.once(
-                        config.nodeName(),
-                        () -> FoundEngine.empty(binaries(config.engine()).kind()))
+                        config.nodeName(), () -> FoundEngine.empty(binaries().kind()))
                 : EngineExamination.of(
                         config.nodeName(),
                         () -> rememberOwner(ExternalEngine.examine(external.get()), local),
@@ -165,19 +166,20 @@ final class EngineChoice {
             }
             return engine;
         }
-        EngineBinaries binaries = binaries(config.engine());
         return new ManagedEngine(ManagedEngineConfig.of(
                         layout.directory(),
                         config.engine().cache(),
-                        binaries,
+                        binaries(),
                         EnginePort.of(config, layout),
                         account(),
                         connections)
                 .withBufferPoolMegabytes(config.engine().memoryMegabytes())
-                .withOptions(options(binaries)));
+                .withOptions(options(binaries())));
     }
 
-    /** The engine runs as the operator's user, so without a bound an account with FILE could read the cluster's secret. */
+    /**
+     * The engine runs as the operator's user, so without a bound an account with FILE could read the cluster's secret.
+     */
     private List<String> options(EngineBinaries binaries) throws IOException {
         List<String> options = new ArrayList<>(config.engine().options());
         options.addAll(tls(binaries));
@@ -199,6 +201,14 @@ final class EngineChoice {
         ClientCertificate.makeUnlessThere(own, config.nodeName(), hosts);
         String on = binaries.kind().product().equals(MARIADB) ? "--ssl" : "--tls-version=TLSv1.2,TLSv1.3";
         return List.of(on, "--ssl-cert=" + own.certificate(), "--ssl-key=" + own.key());
+    }
+
+    /** Chooses the program once, because each choice runs it and may be logged. Thread-safe. */
+    private synchronized EngineBinaries binaries() {
+        if (binaries == null) {
+            binaries = binaries(config.engine());
+        }
+        return binaries;
     }
 
     static EngineBinaries binaries(EngineConfig config) {
