@@ -31,7 +31,8 @@ final class ProvenOptions {
     EngineException explain(BrokenEngineException failure) {
         return isRecorded()
                 ? failure
-                : new EngineException("it has not started with the current ENGINE_OPTIONS and ENGINE_MEMORY before: "
+                : new EngineException("it has not started with the current ENGINE_OPTIONS and ENGINE_MEMORY before."
+                        + " Correct them, or run shareddb node reseed if the data is damaged. The cause: "
                         + failure.getMessage());
     }
 
