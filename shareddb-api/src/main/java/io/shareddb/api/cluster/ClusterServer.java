@@ -55,10 +55,8 @@ import org.slf4j.LoggerFactory;
  * POST /v1/announce    Member → the same: where the caller is
  * POST /v1/accounts    AccountQuery → AccountAnswer, from this node's engine; 409 if it does not run
  * POST /v1/password    PasswordRequest → PasswordResult; 409 if this node does not lead
- * POST /v1/management  ForwardedRequest → ForwardedResponse: a request of the management API that this node has to
- * answer GET  /v1/snapshot    a copy of the engine as a stream, as rows, or with ?form=files as files; 503 when there
- * is none to give in
- *                      this form or too many are under way
+ * POST /v1/management  ForwardedRequest → ForwardedResponse: a management request for this node
+ * GET  /v1/snapshot    a copy of the engine as rows, or as files with ?form=files; 503 if unavailable or busy
  * </pre>
  */
 public final class ClusterServer implements AutoCloseable {
