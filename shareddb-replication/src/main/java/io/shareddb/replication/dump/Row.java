@@ -32,6 +32,7 @@ public final class Row implements RowSink, AutoCloseable {
     /** What stands around the bytes of a value. */
     private enum Form {
         NUMBER("", ""),
+        KEYWORD("", ""),
         STRING("'", "'"),
         JSON("CONVERT('", "' USING utf8mb4)");
 
@@ -46,6 +47,7 @@ public final class Row implements RowSink, AutoCloseable {
         static Form of(String type) {
             return switch (type) {
                 case "tinyint", "smallint", "mediumint", "int", "bigint", "decimal", "bit", "enum", "set" -> NUMBER;
+                case Columns.GENERATED -> KEYWORD;
                 case "json" -> JSON;
                 default -> STRING;
             };

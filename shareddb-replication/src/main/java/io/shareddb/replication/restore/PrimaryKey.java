@@ -3,6 +3,7 @@ package io.shareddb.replication.restore;
 import io.shareddb.replication.dump.Row;
 import io.shareddb.replication.dump.SchemaObject;
 import io.shareddb.replication.dump.Spool;
+import io.shareddb.replication.engine.sql.Columns;
 import io.shareddb.replication.engine.sql.TableCopy;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  */
 record PrimaryKey(TableCopy table, List<Integer> positions) {
     private static final Pattern DEFINITION = Pattern.compile("(?m)^  PRIMARY KEY \\((`.*?`)(?: DESC)?\\)");
-    private static final Set<String> INEXACT = Set.of("float", "double");
+    private static final Set<String> INEXACT = Set.of("float", "double", Columns.GENERATED);
     private static final Set<String> ORDERED_BY_BYTES = Set.of("binary", "varbinary", "date", "datetime", "timestamp");
     private static final int MAX_BYTES = 4096;
 

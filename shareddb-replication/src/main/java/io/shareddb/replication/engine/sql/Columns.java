@@ -11,12 +11,18 @@ import org.jspecify.annotations.Nullable;
  * session whose results are not converted ({@code character_set_results=NULL}) and from a file without a character set
  * ({@code CHARACTER SET binary}).
  *
- * @param names columns that have values of their own, quoted; generated ones are left out
+ * @param names columns that have values of their own, quoted; generated ones are left out, but see {@link #GENERATED}
  * @param expressions what is selected for each
  * @param loads what is made of each when it is loaded: nothing, or an expression with {@code ?} for the bytes
  * @param types as {@code information_schema.columns.data_type} has them, in lower case
  */
 public record Columns(List<String> names, List<String> expressions, List<String> loads, List<String> types) {
+    /**
+     * The type of the placeholder in a table that has only generated columns. Its value is always the keyword
+     * {@code DEFAULT}, so the rows are counted and copied like those of any other table.
+     */
+    public static final String GENERATED = "generated";
+
     /** The bytes themselves, as they are in the file. */
     private static final String PLAIN = "";
 
@@ -27,6 +33,7 @@ public record Columns(List<String> names, List<String> expressions, List<String>
     public static Columns of(AdminSession session, TableName table) {
         Builder columns = new Builder();
         boolean periods = false;
+        String generated = "";
         for (Map<String, @Nullable String> row :
                 session.rows("SELECT column_name AS n, data_type AS t, generation_expression AS g FROM"
                         + " information_schema.columns WHERE table_schema=" + Quoting.string(table.database())
@@ -36,10 +43,15 @@ public record Columns(List<String> names, List<String> expressions, List<String>
             periods |= period;
             if (period || generation.isEmpty()) {
                 columns.add(Quoting.name(AdminSession.text(row, "n")), AdminSession.text(row, "t"));
+            } else {
+                generated = Quoting.name(AdminSession.text(row, "n"));
             }
         }
         if (table.versioned() && !periods) {
             List.of("row_start", "row_end").forEach(hidden -> columns.add(hidden, "timestamp"));
+        }
+        if (columns.names.isEmpty() && !generated.isEmpty()) {
+            columns.add(generated, GENERATED);
         }
         return columns.build();
     }
@@ -61,6 +73,7 @@ public record Columns(List<String> names, List<String> expressions, List<String>
             names.add(name);
             types.add(dataType.toLowerCase(Locale.ROOT));
             switch (dataType.toLowerCase(Locale.ROOT)) {
+                case GENERATED -> as("'DEFAULT'", "DEFAULT");
                 case "float" -> // its six shown digits are not all of it
                     as("CAST(CAST(" + name + " AS DOUBLE) AS BINARY)", PLAIN);
                 case "bit", "enum", "set" -> // as numbers: labels and bits are ambiguous
