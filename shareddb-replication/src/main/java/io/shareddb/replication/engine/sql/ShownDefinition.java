@@ -5,9 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class ShownDefinition {
     private static final Pattern QUOTED = Pattern.compile("`[^`]*+`|'((?:[^'\\\\]++|''|\\\\.)*+)'", Pattern.DOTALL);
     private static final Pattern ESCAPE = Pattern.compile("['\\\\](.)", Pattern.DOTALL);
+    private static final Pattern CHOICE =
+            Pattern.compile("(?md)^  ((?:`[^`]*+`)++) (enum|set)\\(((?:'(?:[^'\\\\]++|\\\\.)*+',?+)++)\\)");
+    private static final String TABLE = "TABLE ";
     private static final char UNDECODABLE = 0xfffd;
 
     private ShownDefinition() {}
@@ -26,6 +32,41 @@ public final class ShownDefinition {
      * @param object such as {@code TABLE `a`.`b`}
      */
     public static String of(AdminSession session, String object) {
+        String definition = read(session, object);
+        return object.startsWith(TABLE) && definition.contains("?")
+                ? CHOICE.matcher(definition)
+                        .replaceAll(column -> Matcher.quoteReplacement(
+                                withExactLabels(session, object.substring(TABLE.length()), column)))
+                : definition;
+    }
+
+    /** MariaDB shows each byte of a binary label that is not valid {@code utf8mb3} as a question mark. */
+    private static String withExactLabels(AdminSession session, String table, MatchResult column) {
+        if (!column.group(3).contains("?") || !session.value("SELECT VERSION()").contains("MariaDB")) {
+            return column.group();
+        }
+        List<String> labels = new ArrayList<>();
+        for (MatchResult label : QUOTED.matcher(column.group(3)).results().toList()) {
+            String number =
+                    Long.toUnsignedString(column.group(2).equals("set") ? 1L << labels.size() : labels.size() + 1);
+            labels.add(
+                    label.group().contains("?")
+                            ? binaryLabel(session, table + "." + column.group(1), number)
+                                    .orElse(label.group())
+                            : label.group());
+        }
+        return "  " + column.group(1) + " " + column.group(2) + "(" + String.join(",", labels) + ")";
+    }
+
+    /** Reads a label through a variable of the column's type. Returns a hexadecimal literal, or empty for a text. */
+    private static Optional<String> binaryLabel(AdminSession session, String column, String number) {
+        session.execute("BEGIN NOT ATOMIC DECLARE v TYPE OF " + column + " DEFAULT " + number
+                + "; SET @shareddb_label = IF(CHARSET(v) = 'binary', HEX(v), ''); END");
+        String hex = session.value("SELECT @shareddb_label");
+        return hex.isEmpty() ? Optional.empty() : Optional.of("X'" + hex + "'");
+    }
+
+    private static String read(AdminSession session, String object) {
         try (Statement statement = session.connection().createStatement();
                 ResultSet shown = statement.executeQuery("SHOW CREATE " + object)) {
             String text = shown.next() ? shown.getString(2) : "";

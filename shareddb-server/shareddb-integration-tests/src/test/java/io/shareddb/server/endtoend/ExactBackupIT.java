@@ -8,6 +8,7 @@ import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
 import io.shareddb.junit.TestNode;
+import io.shareddb.junit.internal.Engines;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
@@ -266,6 +267,32 @@ class ExactBackupIT {
         db.execute("INSERT INTO t VALUES (1, '')");
         for (String sql : List.of("SELECT note FROM t", "CALL greet()", "SELECT name FROM town")) {
             assertThat(db.column(sql)).as(sql).containsExactly("łódź");
+        }
+    }
+
+    @Test
+    void generatedOnlyRowsAndBinaryLabelsSurviveRestoreAndReseed() throws Exception {
+        db.execute(
+                "CREATE TABLE computed (a INT AS (1) VIRTUAL, b INT AS (2) STORED)",
+                "INSERT INTO computed VALUES (), (), ()",
+                "CREATE TABLE labels (id INT PRIMARY KEY, e ENUM('it''s', X'FF41', X'FE', '?') DEFAULT X'FE',"
+                        + " s SET('a', X'FF', X'F09F9880'), t ENUM('why?') CHARSET latin1) CHARSET binary",
+                "INSERT INTO labels VALUES (1, 2, 7, 1), (2, DEFAULT, 2, 1), (3, 4, 1, 1)");
+        String query =
+                "SELECT CONCAT_WS(' ', HEX(e), HEX(s), t, (SELECT SUM(a + b) FROM %1$s.computed))".formatted(db.name())
+                        + " FROM " + db.name() + ".labels ORDER BY id";
+        List<String> expected = List.of("FF41 612CFF2CF09F9880 why? 9", "FE FF why? 9", "3F 61 why? 9");
+        JsonNode backup = db.backUp();
+        emptyDatabase();
+        db.restore(backup);
+        assertThat(db.column(query)).isEqualTo(expected);
+
+        TestNode follower = cluster.follower();
+        db.backups().run("/v1/nodes/" + follower.name() + "/reseed", "");
+        cluster.awaitHealthy();
+        try (Connection engine = follower.connectEngine();
+                Statement statement = engine.createStatement()) {
+            assertThat(Engines.column(statement, query)).isEqualTo(expected);
         }
     }
 
