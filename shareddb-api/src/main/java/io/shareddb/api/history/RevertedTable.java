@@ -57,6 +57,7 @@ final class RevertedTable {
     private final TableMapEvent table;
     private final String sqlName;
     private final List<Integer> written;
+    private final List<Integer> visible; // the written and the generated columns
 
     private final CurrentTable current;
     private final Function<String, ProblemException> refused;
@@ -72,11 +73,13 @@ final class RevertedTable {
         this.connection = connection;
         this.table = table;
         this.sqlName = name(table.database()) + "." + name(table.table());
-        this.written = IntStream.range(0, table.columns().size())
-                .filter(column -> !current.generated()
-                                .contains(table.columns().get(column).name())
-                        && !isHidden(table.columns().get(column).name(), current))
+        this.visible = IntStream.range(0, table.columns().size())
+                .filter(column -> !isHidden(table.columns().get(column).name(), current))
                 .boxed()
+                .toList();
+        this.written = visible.stream()
+                .filter(column -> !current.generated()
+                        .contains(table.columns().get(column).name()))
                 .toList();
     }
 
@@ -115,6 +118,14 @@ final class RevertedTable {
         if (!same) {
             throw refused.apply(table.name() + " no longer exists, or its columns have changed");
         }
+        if (current.generated().containsAll(then)) {
+            throw refused.apply(table.name() + " has only generated columns");
+        }
+        if (table.columns().stream()
+                .anyMatch(column ->
+                        column.type() == ColumnType.SET && column.members().contains(""))) {
+            throw refused.apply(table.name() + " has a SET column with an empty label, whose values are ambiguous");
+        }
         if (!current.transactional()) {
             requireSamePrecision(table, current, refused);
         }
@@ -150,6 +161,9 @@ final class RevertedTable {
     List<Conflict> plan(Change change, Set<String> changedTables) throws SQLException {
         List<@Nullable Object> before = change.before();
         List<@Nullable Object> after = change.after();
+        if (before != null) {
+            requireWritable(before);
+        }
         List<Conflict> conflicts = new ArrayList<>();
         if (after != null) {
             int added = planned.getOrDefault(identity(after), 0);
@@ -173,6 +187,32 @@ final class RevertedTable {
                             identity(row), table.key().isEmpty() ? planned.getOrDefault(identity(row), 0) + 1 : 1));
         }
         return conflicts;
+    }
+
+    private void requireWritable(List<@Nullable Object> row) {
+        if (!current.transactional() && !current.generated().isEmpty()) {
+            // Only a written row shows its generated values, and this table could not roll back a wrong one.
+            throw refused.apply(table.name() + " is non-transactional and has generated columns");
+        }
+        for (int column : written) {
+            if (!current.hasTriggers() && isEnumError(column, row)) {
+                throw refused.apply(table.name() + " " + key(row) + " had the ENUM error value 0 in the column "
+                        + table.columns().get(column).name() + ", which strict mode cannot write");
+            }
+        }
+    }
+
+    private boolean isEnumError(int column, List<@Nullable Object> row) {
+        return table.columns().get(column).type() == ColumnType.ENUM && ExactChange.ENUM_ERROR.equals(row.get(column));
+    }
+
+    /** Tells whether the value is an empty {@code ENUM} label, which as a string also equals the error value. */
+    private boolean isEmptyLabel(int column, List<@Nullable Object> row) {
+        return "".equals(row.get(column))
+                && current.types()
+                        .get(current.columns()
+                                .indexOf(table.columns().get(column).name()))
+                        .equals("enum");
     }
 
     private List<@Nullable Object> identity(List<@Nullable Object> row) {
@@ -281,10 +321,23 @@ final class RevertedTable {
         }
     }
 
-    /** Reads the row back, because engines round fractions of seconds without a warning. */
+    /**
+     * Reads the row back, because engines round fractions of seconds without a warning. Generated columns count too,
+     * because the binlog does not say whether they were generated at the time.
+     */
     private void verify(@Nullable List<@Nullable Object> expected) throws SQLException {
-        if (expected != null && compare(expected, 0).filter(List::isEmpty).isEmpty()) {
-            throw refused.apply(table.name() + " " + key(expected) + " cannot be set to its previous values");
+        if (expected == null) {
+            return;
+        }
+        List<Integer> logged = visible.stream()
+                .filter(column -> written.contains(column) || expected.get(column) != RowValue.ABSENT)
+                .toList();
+        Optional<List<Conflict>> differences = compare(expected, logged, 0);
+        if (differences.filter(List::isEmpty).isEmpty()) {
+            throw refused.apply(table.name() + " " + key(expected) + " cannot be set to its previous values"
+                    + differences
+                            .map(found -> ": the column " + found.get(0).column() + " would differ")
+                            .orElse(""));
         }
     }
 
@@ -341,7 +394,9 @@ final class RevertedTable {
         List<String> conditions = new ArrayList<>();
         for (int column : table.key().isEmpty() ? written : table.key()) {
             conditions.add(
-                    table.key().isEmpty() ? identical(column, row) : columnName(column) + "=" + place(row.get(column)));
+                    table.key().isEmpty() || isEmptyLabel(column, row)
+                            ? identical(column, row)
+                            : columnName(column) + "=" + place(row.get(column)));
             values.add(row.get(column));
         }
         return " WHERE " + String.join(" AND ", conditions) + " LIMIT 1";
@@ -350,6 +405,12 @@ final class RevertedTable {
     /** Compares exactly, where a collation would take 'a' for 'A'. */
     private String identical(int column, List<@Nullable Object> row) {
         String name = columnName(column);
+        if (isEnumError(column, row)) {
+            return "(" + name + " <=> '' AND " + name + " <=> ?)";
+        }
+        if (isEmptyLabel(column, row)) {
+            return "(" + name + " <=> ? AND " + name + " <> 0)";
+        }
         return switch (table.columns().get(column).type()) {
             case ColumnType.JSON -> "CAST(CAST(" + name + " AS CHAR) AS JSON) <=> CAST(? AS JSON)";
             default ->
@@ -369,11 +430,16 @@ final class RevertedTable {
      * Locks the row, and says how it differs; empty if it is not there. {@code skip} counts equal rows without a key.
      */
     private Optional<List<Conflict>> compare(List<@Nullable Object> row, int skip) throws SQLException {
-        String same = written.stream()
+        return compare(row, written, skip);
+    }
+
+    private Optional<List<Conflict>> compare(List<@Nullable Object> row, List<Integer> columns, int skip)
+            throws SQLException {
+        String same = columns.stream()
                 .map(column -> identical(column, row) + ", LEFT(" + columnName(column) + ", " + SHOWN_LENGTH + ")")
                 .collect(Collectors.joining(", "));
         List<@Nullable Object> values = new ArrayList<>();
-        written.forEach(column -> values.add(row.get(column)));
+        columns.forEach(column -> values.add(row.get(column)));
         List<Conflict> conflicts = new ArrayList<>();
         try (PreparedStatement statement = connection.prepareStatement(
                 "SELECT " + same + " FROM " + sqlName + where(row, values) + " OFFSET " + skip + " FOR UPDATE")) {
@@ -382,13 +448,13 @@ final class RevertedTable {
                 if (!found.next()) {
                     return Optional.empty();
                 }
-                for (int i = 0; i < written.size(); i++) {
+                for (int i = 0; i < columns.size(); i++) {
                     if (found.getInt(2 * i + 1) == 0) {
                         conflicts.add(new Conflict(
                                 table.name(),
                                 key(row),
-                                table.columns().get(written.get(i)).name(),
-                                text(row.get(written.get(i))),
+                                table.columns().get(columns.get(i)).name(),
+                                text(row.get(columns.get(i))),
                                 found.getString(2 * i + 2)));
                     }
                 }

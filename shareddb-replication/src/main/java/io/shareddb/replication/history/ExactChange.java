@@ -4,6 +4,7 @@ import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.capability.Collation;
+import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.replication.archive.TransactionRecord;
 import java.util.ArrayList;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param foreignKeyChecks whether the session that made the change checked foreign keys
  */
 public record ExactChange(TableMapEvent table, RowsEvent.Change change, boolean foreignKeyChecks) {
+    /** The value that an {@code ENUM} stores for invalid input. Engines show it like an empty label. */
+    public static final Long ENUM_ERROR = 0L;
+
     /** The bytes of a text, with the number of its column's collation. */
     public record Text(Bytes bytes, int collation) {
         /** Decodes the text for people. Bytes without a character in Java are lost. */
@@ -40,7 +44,7 @@ public record ExactChange(TableMapEvent table, RowsEvent.Change change, boolean 
             public TableMapEvent decodeAs(TableMapEvent logged) {
                 tables.put(logged.tableId(), logged);
                 List<RowColumn> columns =
-                        logged.columns().stream().map(RowColumn::withRawText).toList();
+                        logged.columns().stream().map(ExactChange::undecoded).toList();
                 return new TableMapEvent(logged.tableId(), logged.database(), logged.table(), columns, logged.key());
             }
 
@@ -80,8 +84,25 @@ public record ExactChange(TableMapEvent table, RowsEvent.Change change, boolean 
             RowColumn column = table.columns().get(i);
             if (column.hasCharacters() && values.get(i) instanceof Bytes bytes) {
                 values.set(i, new Text(bytes, column.collation()));
+            } else if (column.type() == ColumnType.ENUM) {
+                values.set(i, labelOf(column, values.get(i)));
             }
         }
         return values;
+    }
+
+    /** Returns a column whose texts are decoded as bytes, and whose {@code ENUM} labels are decoded as numbers. */
+    private static RowColumn undecoded(RowColumn column) {
+        return column.type() == ColumnType.ENUM
+                ? new RowColumn(
+                        column.name(), column.type(), column.meta(), column.unsigned(), column.collation(), List.of())
+                : column.withRawText();
+    }
+
+    private static @Nullable Object labelOf(RowColumn column, @Nullable Object value) {
+        if (value instanceof Long number && number <= column.members().size()) {
+            return column.members().get(number.intValue() - 1);
+        }
+        return "".equals(value) ? ENUM_ERROR : value;
     }
 }
