@@ -136,6 +136,7 @@ final class RowChanges {
             throws SQLException, IOException {
         Connection connection = session.connection();
         connection.setAutoCommit(false);
+        key.requireExact(connection, table);
         ObjectNode current = lock(key, columns(expected));
         List<String> others = new ArrayList<>();
         expected.fieldNames().forEachRemaining(name -> {

@@ -4,8 +4,11 @@ import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import java.math.BigDecimal;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -18,6 +21,9 @@ import java.util.stream.Collectors;
  * @param values their text, of binary ones base64
  */
 record RowKey(List<TableStructure.Field> columns, List<String> values) {
+    /** The characters that several byte sequences can map to. In {@code sjis}, the backslash is one of them. */
+    private static final Pattern AMBIGUOUS = Pattern.compile("[?\\\\~\\P{ASCII}]");
+
     private static final int MAX_DIGITS = 400;
     private static final String MINUTES = ":[0-5]\\d(:[0-5]\\d(\\.\\d{1,6})?)?";
     private static final Pattern DATE =
@@ -48,6 +54,35 @@ record RowKey(List<TableStructure.Field> columns, List<String> values) {
     /** A condition with a place for each value. */
     String condition() {
         return columns.stream().map(column -> asShown(column) + " = ?").collect(Collectors.joining(" AND "));
+    }
+
+    /** Refuses a key that the API also shows for a row with other bytes, because it would address the wrong row. */
+    void requireExact(Connection connection, TableStructure table) throws SQLException {
+        List<String> conditions = new ArrayList<>();
+        List<String> exact = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            TableStructure.Field column = columns.get(i);
+            if (column.mayLoseCharacters() && AMBIGUOUS.matcher(values.get(i)).find()) {
+                conditions.add("CAST(CONVERT(" + Sql.name(column.name()) + " USING utf8mb4) AS BINARY) = ?");
+                exact.add(column.survivesConversion());
+            } else {
+                conditions.add(asShown(column) + " = ?");
+            }
+        }
+        if (exact.isEmpty()) {
+            return;
+        }
+        conditions.add("NOT (" + String.join(" AND ", exact) + ")");
+        try (PreparedStatement statement = connection.prepareStatement(
+                "SELECT 1 FROM " + table.sqlName() + " WHERE " + String.join(" AND ", conditions) + " LIMIT 1")) {
+            bind(statement, 1);
+            try (ResultSet row = statement.executeQuery()) {
+                if (row.next()) {
+                    throw new ProblemException(Problem.conflict(String.join(",", values)
+                            + ": a row with this key has bytes without an exact Unicode form; change it with SQL"));
+                }
+            }
+        }
     }
 
     /** Returns a column for comparisons. A {@code FLOAT} is shown with six digits, and no other number equals it. */

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In which order rows come: by one column, then by the key, so that each row has its place, and one can go on behind any
- * of them however far down it is. Immutable.
+ * In which order rows come: by one column, then by the key, so that each row has its place, and one can go on behind
+ * any of them however far down it is. Immutable.
  *
  * @param columns the column that was asked for, and those of the key
  */
@@ -77,8 +77,9 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
     /** Returns the expressions that a query selects behind the table's columns, for {@link #place}. */
     List<String> extraValues() {
         return columns.stream()
-                .filter(RowOrder::isTimestamp)
-                .map(RowOrder::compared)
+                .filter(column -> isTimestamp(column) || column.mayLoseCharacters())
+                .map(column ->
+                        isTimestamp(column) ? compared(column) : "NULLIF(" + column.survivesConversion() + ", 0)")
                 .toList();
     }
 
@@ -100,6 +101,9 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
         ArrayNode values = ClusterJson.mapper().createArrayNode();
         int extra = table.columns().size();
         for (TableStructure.Field column : columns) {
+            if (column.mayLoseCharacters() && row.get(extra++) == null) {
+                return Optional.empty(); // the text would denote another place
+            }
             byte[] value =
                     row.get(isTimestamp(column) ? extra++ : table.columns().indexOf(column));
             String text = value == null
@@ -206,7 +210,7 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
         private void add(TableStructure.Field column, String value) {
             places.add(
                     isTimestamp(column)
-                            ? new TableStructure.Field(column.name(), "decimal", true, null, null, null)
+                            ? new TableStructure.Field(column.name(), "decimal", true, null, null, null, null)
                             : column);
             given.add(value);
         }

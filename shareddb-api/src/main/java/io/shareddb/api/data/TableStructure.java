@@ -54,6 +54,7 @@ record TableStructure(
      * @param type for example {@code int(10) unsigned}
      * @param standard its default, as text or as an expression; null for none, or for NULL
      * @param extra for example {@code auto_increment}; null for nothing
+     * @param charset the character set; null if the column has none
      */
     record Field(
             String name,
@@ -65,10 +66,23 @@ record TableStructure(
             String extra,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String comment) {
+            String comment,
+
+            @JsonIgnore @Nullable String charset) {
         @JsonIgnore
         ColumnForm form() {
             return ColumnForm.of(type);
+        }
+
+        /** Tells whether different values can have the same Unicode text, such as {@code ?} for unmapped bytes. */
+        boolean mayLoseCharacters() {
+            return charset != null && !charset.matches("utf8.*|latin1|binary");
+        }
+
+        /** Returns a condition that holds if the Unicode text of the value converts back to the same bytes. */
+        String survivesConversion() {
+            return "CAST(CONVERT(CONVERT(" + Sql.name(name) + " USING utf8mb4) USING " + charset
+                    + ") AS BINARY) <=> CAST(" + Sql.name(name) + " AS BINARY)";
         }
 
         /** Whether it is of the types for long values. */
@@ -110,8 +124,9 @@ record TableStructure(
         List<Field> columns = Sql.rows(
                 connection,
                 row -> field(row, mariaDb),
-                "SELECT COLUMN_NAME, COLUMN_TYPE, IS_NULLABLE, COLUMN_DEFAULT, EXTRA, COLUMN_COMMENT"
-                        + " FROM information_schema.COLUMNS" + OF_TABLE + " ORDER BY ORDINAL_POSITION",
+                "SELECT COLUMN_NAME, COLUMN_TYPE, IS_NULLABLE, COLUMN_DEFAULT, EXTRA, COLUMN_COMMENT,"
+                        + " CHARACTER_SET_NAME FROM information_schema.COLUMNS" + OF_TABLE
+                        + " ORDER BY ORDINAL_POSITION",
                 database,
                 name,
                 database,
@@ -164,7 +179,8 @@ record TableStructure(
                 row.getString(3).equals("YES"),
                 standard != null && mariaDb ? unquoted(standard) : standard,
                 extra == null || extra.isEmpty() ? null : extra,
-                comment == null || comment.isEmpty() ? null : comment);
+                comment == null || comment.isEmpty() ? null : comment,
+                row.getString(7));
     }
 
     /** MariaDB gives defaults as SQL: {@code 'new'}, {@code NULL}. */
