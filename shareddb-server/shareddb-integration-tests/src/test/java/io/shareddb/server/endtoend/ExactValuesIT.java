@@ -77,6 +77,69 @@ class ExactValuesIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"InnoDB, STORED", "InnoDB, VIRTUAL", "MyISAM, STORED"})
+    void undoIsRefusedIfTheColumnHasBecomeGenerated(String engine, String kind) throws Exception {
+        db.execute(
+                "CREATE TABLE t (id INT PRIMARY KEY, v INT) ENGINE=" + engine,
+                "INSERT INTO t VALUES (1, 7)",
+                "DELETE FROM t WHERE id = 1");
+        String seq = db.seq();
+        db.execute("ALTER TABLE t DROP v", "ALTER TABLE t ADD v INT AS (id + 1) " + kind);
+        db.seq();
+        assertThat(db.undo(seq, false).status()).isEqualTo(409);
+        assertThat(db.column("SELECT id FROM t")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void undoRestoresRowsWhoseGeneratedColumnsAreUnchanged(boolean trigger) throws Exception {
+        db.execute(
+                "CREATE TABLE t (id INT PRIMARY KEY, n INT, s FLOAT AS (n / 3) STORED,"
+                        + " v TEXT AS (CONCAT('n', n)) VIRTUAL)",
+                "INSERT INTO t (id, n) VALUES (1, 7), (2, NULL)");
+        if (trigger) {
+            db.execute("CREATE TRIGGER noted AFTER DELETE ON t FOR EACH ROW SET @deleted = OLD.id");
+        }
+        for (String change : List.of("UPDATE t SET n = 8", "DELETE FROM t", "REPLACE INTO t (id, n) VALUES (1, 9)")) {
+            db.execute(change);
+            db.undoLast();
+            assertThat(db.column("SELECT IFNULL(v, '-') FROM t ORDER BY id"))
+                    .as(change)
+                    .containsExactly("n7", "-");
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void undoTellsTheErrorValueOfAnEnumFromAnEmptyLabel() throws Exception {
+        db.execute("CREATE TABLE t (v ENUM('', 'a'))", "INSERT IGNORE INTO t VALUES (0)", "INSERT INTO t VALUES (1)");
+        db.undoLast();
+        assertThat(db.column("SELECT v + 0 FROM t")).containsExactly("0");
+        db.execute("INSERT INTO t VALUES (1), (2)", "DELETE FROM t WHERE v > 0");
+        db.undoLast();
+        db.execute("DELETE FROM t WHERE v = 0");
+        assertThat(db.undo(db.seq(), false).text()).contains("ENUM error value");
+        assertThat(db.column("SELECT v + 0 FROM t ORDER BY 1")).containsExactly("1", "2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cp1250, 81", "sjis, 8540"})
+    void keyWithoutAUnicodeFormIsNoCursorAndAddressesNoOtherRow(String charset, String hex) throws Exception {
+        db.execute(
+                "CREATE TABLE t (k VARCHAR(9) PRIMARY KEY) COLLATE " + charset + "_bin",
+                "INSERT INTO t VALUES ('?'), ('a?'), (X'" + hex + "'), (X'" + hex + "61')");
+        JsonNode page = db.rows(
+                "t", "limit=1&after=" + db.rows("t", "limit=2").path("next").asText());
+        assertThat(page.path("more").asBoolean()).isTrue();
+        assertThat(page.hasNonNull("next")).as("%s", page).isFalse();
+        String rows = "/v1/databases/" + db.name() + "/tables/t/rows/";
+        assertThat(db.backups().api().send("DELETE", rows + "%3F", "").status()).isEqualTo(409);
+        assertThat(db.backups().api().send("DELETE", rows + "a%3F", "").status())
+                .isEqualTo(200);
+        assertThat(db.column("SELECT HEX(k) FROM t ORDER BY k")).containsExactly("3F", hex, hex + "61");
+    }
+
     @Test
     void dataApiFindsVeryLargeAndVerySmallDoubles() throws Exception {
         db.execute("CREATE TABLE t (v DOUBLE PRIMARY KEY, n INT)");
