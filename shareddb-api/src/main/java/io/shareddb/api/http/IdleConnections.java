@@ -2,6 +2,7 @@ package io.shareddb.api.http;
 
 import io.shareddb.replication.tls.PendingConnections;
 import io.undertow.server.HttpHandler;
+import io.undertow.server.HttpServerExchange;
 import io.undertow.server.ServerConnection;
 import java.net.InetSocketAddress;
 import java.nio.channels.Channel;
@@ -35,10 +36,11 @@ final class IdleConnections {
             InetSocketAddress peer = exchange.getSourceAddress();
             ServerConnection connection = exchange.getConnection();
             idle.remove(peer);
-            exchange.addResponseCommitListener(answered -> {
-                if (!answered.isRequestComplete()) {
-                    add(peer, connection.getIoThread(), connection);
-                }
+            exchange.addResponseCommitListener(answered -> addIfBodyIsPending(peer, answered));
+            // Undertow commits a response without content, such as a redirect, only after the request has ended.
+            exchange.addDefaultResponseListener(ended -> {
+                addIfBodyIsPending(peer, ended);
+                return false;
             });
             exchange.addExchangeCompleteListener((completed, listeners) -> {
                 if (completed.isPersistent() && connection.isOpen()) {
@@ -48,6 +50,13 @@ final class IdleConnections {
             });
             next.handleRequest(exchange);
         };
+    }
+
+    private void addIfBodyIsPending(InetSocketAddress peer, HttpServerExchange exchange) {
+        if (!exchange.isRequestComplete()) {
+            ServerConnection connection = exchange.getConnection();
+            add(peer, connection.getIoThread(), connection);
+        }
     }
 
     private void add(InetSocketAddress peer, XnioIoThread thread, Channel connection) {

@@ -9,6 +9,9 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,10 +40,38 @@ class HttpServerTest {
         }
     }
 
-    private static void assertAnswered(Socket client, int withheldBodyBytes) throws IOException {
-        client.setSoTimeout(60_000); // shorter than the server's own limit for idle connections
+    @Test
+    void emptyResponsesToWithheldBodiesDoNotLockOutANewClient() throws IOException, InterruptedException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        List<Socket> clients = new ArrayList<>();
+        Semaphore handled = new Semaphore(0);
+        try (HttpServer server = HttpServer.start(new InetSocketAddress(loopback, 0), exchange -> {
+            exchange.setStatusCode(304).endExchange();
+            handled.release();
+        })) {
+            for (int i = 0; i < IDLE_CLIENTS; i++) {
+                Socket client = new Socket(loopback, server.address().getPort());
+                clients.add(client);
+                sendHeaders(client, 100);
+                assertThat(handled.tryAcquire(60, TimeUnit.SECONDS))
+                        .as("client %d", i)
+                        .isTrue();
+            }
+        } finally {
+            for (Socket client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    private static void sendHeaders(Socket client, int withheldBodyBytes) throws IOException {
         String request = "GET / HTTP/1.1\r\nHost: a\r\nContent-Length: " + withheldBodyBytes + "\r\n\r\n";
         client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private static void assertAnswered(Socket client, int withheldBodyBytes) throws IOException {
+        client.setSoTimeout(60_000); // shorter than the server's own limit for idle connections
+        sendHeaders(client, withheldBodyBytes);
         assertThat(client.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
     }
 }
