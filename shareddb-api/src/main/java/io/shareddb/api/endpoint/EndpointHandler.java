@@ -1,6 +1,7 @@
 package io.shareddb.api.endpoint;
 
 import io.shareddb.api.endpoint.EndpointTable.Match;
+import io.shareddb.api.http.AnonymousConnections;
 import io.shareddb.api.http.ClientWatch;
 import io.shareddb.api.http.ErrorHandler;
 import io.shareddb.api.http.Operations;
@@ -29,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers requests by the endpoints that were registered: finds out who asks, refuses what it may not do, passes on what
- * another node has to answer. Thread-safe.
+ * Answers requests by the endpoints that were registered: finds out who asks, refuses what it may not do, passes on
+ * what another node has to answer. Thread-safe.
  */
 public final class EndpointHandler implements HttpHandler {
     private static final Logger log = LoggerFactory.getLogger(EndpointHandler.class);
@@ -102,6 +103,9 @@ public final class EndpointHandler implements HttpHandler {
         Caller caller = authenticate(exchange, found);
         if (caller.scope() == Scope.NONE && found.endpoint().scope() != Scope.NONE) {
             throw new ProblemException(authenticator.refusal(exchange, found.endpoint()));
+        }
+        if (caller.scope() != Scope.NONE) {
+            AnonymousConnections.exempt(exchange);
         }
         Response response;
         try {

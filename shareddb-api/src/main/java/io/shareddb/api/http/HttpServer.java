@@ -33,8 +33,8 @@ public final class HttpServer implements AutoCloseable {
     private static final int WORKER_THREADS = 32;
     private static final int MAX_HEADER_BYTES = 16 << 10;
     private static final int MAX_PUBLIC_CONNECTIONS = 600;
-    /** Idle connections must leave room for new ones, or silent clients would block the probes. */
-    private static final int MAX_IDLE_CONNECTIONS = 500;
+    /** Anonymous connections must leave room for new ones, or stalled clients would block the probes. */
+    private static final int MAX_ANONYMOUS_CONNECTIONS = 500;
 
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(30);
     private static final long MAX_ENTITY_BYTES = 1 << 20;
@@ -146,12 +146,12 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private static HttpServer startPublic(InetSocketAddress bind, HttpHandler handler, Opening opening) {
-        IdleConnections idle = new IdleConnections(MAX_IDLE_CONNECTIONS);
+        AnonymousConnections anonymous = new AnonymousConnections(MAX_ANONYMOUS_CONNECTIONS);
         return new HttpServer(
                 bind,
                 MAX_PUBLIC_CONNECTIONS,
-                idle.around(withWriteLimit(handler)),
-                (http, tls) -> idle.before(opening.before(http, tls)));
+                anonymous.around(withWriteLimit(handler)),
+                (http, tls) -> anonymous.before(opening.before(http, tls)));
     }
 
     private static HttpHandler withWriteLimit(HttpHandler handler) {

@@ -2,6 +2,8 @@ package io.shareddb.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.undertow.server.HttpServerExchange;
+import io.undertow.util.SameThreadExecutor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -9,6 +11,9 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -62,6 +67,37 @@ class HttpServerTest {
                 client.close();
             }
         }
+    }
+
+    @Test
+    void stalledAnonymousRequestsMakeRoomButAnAuthenticatedOneStays() throws IOException, InterruptedException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        List<Socket> clients = new ArrayList<>();
+        BlockingQueue<HttpServerExchange> stalled = new LinkedBlockingQueue<>();
+        try (HttpServer server = HttpServer.start(
+                new InetSocketAddress(loopback, 0),
+                exchange -> exchange.dispatch(SameThreadExecutor.INSTANCE, () -> stalled.add(exchange)))) {
+            HttpServerExchange authenticated = connect(server, clients, stalled);
+            AnonymousConnections.exempt(authenticated);
+            for (int i = 0; i < IDLE_CLIENTS; i++) {
+                connect(server, clients, stalled);
+            }
+            assertThat(authenticated.getConnection().isOpen()).isTrue();
+        } finally {
+            for (Socket client : clients) {
+                client.close();
+            }
+        }
+    }
+
+    private static HttpServerExchange connect(
+            HttpServer server, List<Socket> clients, BlockingQueue<HttpServerExchange> stalled)
+            throws IOException, InterruptedException {
+        Socket client =
+                new Socket(server.address().getAddress(), server.address().getPort());
+        clients.add(client);
+        sendHeaders(client, 100);
+        return Objects.requireNonNull(stalled.poll(60, TimeUnit.SECONDS), "the server accepts no more connections");
     }
 
     private static void sendHeaders(Socket client, int withheldBodyBytes) throws IOException {
