@@ -20,7 +20,7 @@ followers=""
 trap 'for pid in $followers; do kill "$pid" 2>/dev/null || true; done' EXIT INT TERM
 run() {
     exec java -Xms256m -Xmx256m -XX:+UseSerialGC -Dshareddb.tests.level=${LOG_BENCH_LEVEL:-WARN} -cp "$classpath" \
-        io.shareddb.replication.log.bench.LogBenchmark "$1" "$work/n$1" "$first_port" "$seconds" "$bytes" "$mode"
+        io.shareddb.log.bench.LogBenchmark "$1" "$work/n$1" "$first_port" "$seconds" "$bytes" "$mode"
 }
 for node in 2 3; do
     (run "$node") >"$work/n$node.out" 2>&1 &

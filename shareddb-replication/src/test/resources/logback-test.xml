@@ -3,7 +3,7 @@
     <encoder><pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} %msg%n</pattern></encoder>
   </appender>
   <logger name="io.microraft" level="${shareddb.tests.raft.level:-ERROR}"/>
-  <logger name="io.shareddb.replication.segment" level="${shareddb.tests.segment.level:-ERROR}"/>
+  <logger name="io.shareddb.log.segment" level="${shareddb.tests.segment.level:-ERROR}"/>
   <root level="${shareddb.tests.level:-INFO}">
     <appender-ref ref="console"/>
   </root>

@@ -1,6 +1,6 @@
 package io.shareddb.api.access;
 
-import io.shareddb.replication.folder.DurableFiles;
+import io.shareddb.log.io.DurableFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpResponse;

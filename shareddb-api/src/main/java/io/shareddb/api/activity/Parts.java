@@ -6,7 +6,7 @@ import io.shareddb.api.endpoint.ForwardedResponse;
 import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.OtherNodes;
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

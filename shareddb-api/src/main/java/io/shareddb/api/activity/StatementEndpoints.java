@@ -9,7 +9,7 @@ import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.shareddb.api.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.replication.failure.FailureText;
-import io.shareddb.replication.folder.DurableFiles;
+import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.FailureText;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.IOException;

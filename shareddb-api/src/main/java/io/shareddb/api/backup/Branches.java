@@ -1,8 +1,8 @@
 package io.shareddb.api.backup;
 
 import io.shareddb.api.store.ClusterTables;
-import io.shareddb.replication.engine.Credentials;
-import io.shareddb.replication.engine.EngineAccess;
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineAccess;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

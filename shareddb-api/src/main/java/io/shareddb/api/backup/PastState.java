@@ -1,7 +1,7 @@
 package io.shareddb.api.backup;
 
-import io.shareddb.replication.dump.TableChecksum;
-import io.shareddb.replication.scratch.ScratchEngine;
+import io.shareddb.engine.mysql.dump.TableChecksum;
+import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import java.util.List;
 import java.util.Optional;
 

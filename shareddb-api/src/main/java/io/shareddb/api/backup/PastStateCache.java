@@ -1,7 +1,7 @@
 package io.shareddb.api.backup;
 
-import io.shareddb.replication.engine.Credentials;
-import io.shareddb.replication.engine.EngineException;
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineException;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

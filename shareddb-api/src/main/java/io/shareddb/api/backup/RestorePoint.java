@@ -2,7 +2,7 @@ package io.shareddb.api.backup;
 
 import io.shareddb.api.backup.store.Backup;
 import io.shareddb.api.backup.store.StoredBackup;
-import io.shareddb.replication.scratch.LogReplay;
+import io.shareddb.engine.mysql.scratch.LogReplay;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -2,14 +2,14 @@ package io.shareddb.api.changes;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.shareddb.engine.mysql.changes.ChangeDecoder;
+import io.shareddb.engine.mysql.sql.LoggedSql;
+import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.row.ColumnTypeName;
 import io.shareddb.protocol.binlog.row.RowValue;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 import io.shareddb.protocol.wire.Bytes;
-import io.shareddb.replication.archive.TransactionRecord;
-import io.shareddb.replication.changes.ChangeDecoder;
-import io.shareddb.replication.engine.parser.LoggedSql;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;

@@ -1,6 +1,6 @@
 package io.shareddb.api.check;
 
-import io.shareddb.replication.check.Fingerprint;
+import io.shareddb.engine.mysql.check.Fingerprint;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

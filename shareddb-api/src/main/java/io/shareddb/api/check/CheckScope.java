@@ -1,7 +1,7 @@
 package io.shareddb.api.check;
 
-import io.shareddb.replication.check.DatabaseObject;
-import io.shareddb.replication.engine.parser.NameKey;
+import io.shareddb.engine.mysql.check.DatabaseObject;
+import io.shareddb.engine.mysql.sql.NameKey;
 import java.util.Set;
 
 /**

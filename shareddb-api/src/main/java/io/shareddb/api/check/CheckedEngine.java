@@ -1,8 +1,8 @@
 package io.shareddb.api.check;
 
-import io.shareddb.replication.archive.TransactionArchive;
-import io.shareddb.replication.engine.EngineProcess;
-import io.shareddb.replication.relay.RelayGate;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mysql.relay.RelayGate;
+import io.shareddb.log.archive.TransactionArchive;
 import java.util.Set;
 import java.util.function.Consumer;
 

@@ -4,7 +4,7 @@ import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.management.ManagementService;
-import io.shareddb.replication.failure.FailureText;
+import io.shareddb.log.io.FailureText;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;

@@ -15,7 +15,7 @@ import io.shareddb.api.operation.Progress;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;
-import io.shareddb.replication.failure.FailureText;
+import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;

@@ -2,11 +2,11 @@ package io.shareddb.api.check;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.shareddb.replication.check.Buckets;
-import io.shareddb.replication.check.DatabaseObject;
-import io.shareddb.replication.check.Fingerprint;
-import io.shareddb.replication.check.LaterChanges;
-import io.shareddb.replication.check.ReadView;
+import io.shareddb.engine.mysql.check.Buckets;
+import io.shareddb.engine.mysql.check.DatabaseObject;
+import io.shareddb.engine.mysql.check.Fingerprint;
+import io.shareddb.engine.mysql.check.LaterChanges;
+import io.shareddb.engine.mysql.check.ReadView;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

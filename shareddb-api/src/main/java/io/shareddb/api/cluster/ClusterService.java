@@ -12,8 +12,8 @@ import io.shareddb.cluster.peer.OperationService;
 import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.cluster.peer.PasswordResult;
 import io.shareddb.cluster.peer.PeerReport;
-import io.shareddb.replication.snapshot.CopyForm;
-import io.shareddb.replication.snapshot.SnapshotSource;
+import io.shareddb.engine.snapshot.CopyForm;
+import io.shareddb.engine.snapshot.SnapshotSource;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 

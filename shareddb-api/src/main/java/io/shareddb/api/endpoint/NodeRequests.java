@@ -1,6 +1,6 @@
 package io.shareddb.api.endpoint;
 
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -1,10 +1,10 @@
 package io.shareddb.api.history;
 
+import io.shareddb.engine.mysql.history.RowChange;
+import io.shareddb.engine.mysql.history.RowKeys;
 import io.shareddb.protocol.binlog.row.RowColumn;
 import io.shareddb.protocol.binlog.row.RowValue;
 import io.shareddb.protocol.wire.Bytes;
-import io.shareddb.replication.history.RowChange;
-import io.shareddb.replication.history.RowKeys;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;

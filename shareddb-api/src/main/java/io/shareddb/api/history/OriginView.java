@@ -1,6 +1,6 @@
 package io.shareddb.api.history;
 
-import io.shareddb.replication.origin.Origin;
+import io.shareddb.engine.mysql.origin.Origin;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.shareddb.api.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.shareddb.replication.history.TableCounts;
-import io.shareddb.replication.history.TransactionOverview;
+import io.shareddb.engine.mysql.history.TableCounts;
+import io.shareddb.engine.mysql.history.TransactionOverview;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.shareddb.api.http;
 
-import io.shareddb.replication.tls.PendingConnections;
+import io.shareddb.log.tls.PendingConnections;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.ServerConnection;

@@ -1,6 +1,6 @@
 package io.shareddb.api.http;
 
-import io.shareddb.replication.failure.FailureText;
+import io.shareddb.log.io.FailureText;
 import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.ServerConnection;

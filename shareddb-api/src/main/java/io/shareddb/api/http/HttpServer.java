@@ -1,6 +1,6 @@
 package io.shareddb.api.http;
 
-import io.shareddb.replication.tls.NodeTls;
+import io.shareddb.log.tls.NodeTls;
 import io.undertow.Undertow;
 import io.undertow.UndertowOptions;
 import io.undertow.connector.ByteBufferPool;

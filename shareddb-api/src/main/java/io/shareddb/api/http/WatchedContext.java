@@ -1,7 +1,7 @@
 package io.shareddb.api.http;
 
-import io.shareddb.replication.tls.NodeTls;
-import io.shareddb.replication.tls.RefusalLog;
+import io.shareddb.log.tls.NodeTls;
+import io.shareddb.log.tls.RefusalLog;
 import java.security.KeyManagementException;
 import java.security.SecureRandom;
 import javax.net.ssl.KeyManager;

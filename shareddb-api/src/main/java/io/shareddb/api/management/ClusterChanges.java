@@ -13,7 +13,7 @@ import io.shareddb.cluster.peer.PeerReport;
 import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.cluster.peer.TransferResult;
-import io.shareddb.replication.failure.FailureText;
+import io.shareddb.log.io.FailureText;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.shareddb.api.endpoint.ForwardedResponse;
 import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.monitoring.ClusterMonitor;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

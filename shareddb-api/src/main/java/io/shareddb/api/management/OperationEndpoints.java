@@ -14,7 +14,7 @@ import io.shareddb.api.monitoring.ClusterMonitor;
 import io.shareddb.api.operation.Operation;
 import io.shareddb.api.operation.OperationRegistry;
 import io.shareddb.api.operation.Task;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -14,7 +14,7 @@ import io.shareddb.api.settings.SettingsService;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.role.RoleView;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import io.undertow.server.HttpHandler;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.shareddb.api.monitoring;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.replication.log.Members;
+import io.shareddb.log.Members;
 import java.util.List;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import io.shareddb.api.monitoring.ClusterEvent.Vote;
 import io.shareddb.api.operation.Operation;
 import io.shareddb.cluster.peer.DiskLevel;
 import io.shareddb.cluster.peer.NodeStatus;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

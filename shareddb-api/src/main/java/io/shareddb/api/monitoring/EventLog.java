@@ -2,8 +2,8 @@ package io.shareddb.api.monitoring;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.replication.failure.FailureText;
-import io.shareddb.replication.folder.DurableFiles;
+import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.shareddb.api.monitoring;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.RoleView;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.shareddb.api.monitoring;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -8,7 +8,7 @@ import io.shareddb.cluster.peer.EngineSummary;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.replication.log.Members;
+import io.shareddb.log.Members;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

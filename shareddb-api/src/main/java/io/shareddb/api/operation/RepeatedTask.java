@@ -1,6 +1,6 @@
 package io.shareddb.api.operation;
 
-import io.shareddb.replication.failure.FailureText;
+import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;

@@ -14,7 +14,7 @@ import io.shareddb.api.http.HttpServer;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.store.ClusterTables;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -2,7 +2,7 @@ package io.shareddb.api.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.replication.check.Fingerprint;
+import io.shareddb.engine.mysql.check.Fingerprint;
 import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;

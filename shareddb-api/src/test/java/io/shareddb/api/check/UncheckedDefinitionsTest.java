@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.StateStore;
-import io.shareddb.replication.archive.LoggedDefinition;
-import io.shareddb.replication.check.DatabaseObject;
+import io.shareddb.engine.mysql.check.DatabaseObject;
+import io.shareddb.log.archive.LoggedDefinition;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;

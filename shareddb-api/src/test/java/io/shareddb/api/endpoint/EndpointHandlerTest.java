@@ -3,7 +3,7 @@ package io.shareddb.api.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.api.http.HttpServer;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

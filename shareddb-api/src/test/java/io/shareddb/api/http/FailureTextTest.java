@@ -2,7 +2,7 @@ package io.shareddb.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.replication.failure.FailureText;
+import io.shareddb.log.io.FailureText;
 import java.net.ConnectException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.AccessDeniedException;

@@ -3,7 +3,7 @@ package io.shareddb.api.management;
 import io.shareddb.api.endpoint.ForwardedRequest;
 import io.shareddb.api.endpoint.ForwardedResponse;
 import io.shareddb.api.endpoint.NodeRequests;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

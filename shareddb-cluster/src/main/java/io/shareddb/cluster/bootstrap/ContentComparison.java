@@ -1,10 +1,10 @@
 package io.shareddb.cluster.bootstrap;
 
-import io.shareddb.replication.engine.ContentDigest;
-import io.shareddb.replication.engine.ContentDigest.Part;
-import io.shareddb.replication.engine.EngineContent.Database;
-import io.shareddb.replication.engine.EngineContent.Table;
-import io.shareddb.replication.engine.FoundEngine;
+import io.shareddb.engine.ContentDigest;
+import io.shareddb.engine.ContentDigest.Part;
+import io.shareddb.engine.EngineContent.Database;
+import io.shareddb.engine.EngineContent.Table;
+import io.shareddb.engine.FoundEngine;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.bootstrap;
 
 import io.shareddb.cluster.bootstrap.AdoptionChoice.Candidate;
-import io.shareddb.replication.engine.EngineKind;
+import io.shareddb.engine.EngineKind;
 import java.util.List;
 import java.util.Optional;
 

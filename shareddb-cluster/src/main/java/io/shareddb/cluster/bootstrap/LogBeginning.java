@@ -1,6 +1,6 @@
 package io.shareddb.cluster.bootstrap;
 
-import io.shareddb.replication.log.LogStart;
+import io.shareddb.log.LogStart;
 import java.io.IOException;
 
 /** Makes this node's log, which has not been started, begin somewhere else than at its first entry. */

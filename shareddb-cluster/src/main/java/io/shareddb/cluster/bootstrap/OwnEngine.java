@@ -1,6 +1,6 @@
 package io.shareddb.cluster.bootstrap;
 
-import io.shareddb.replication.engine.FoundEngine;
+import io.shareddb.engine.FoundEngine;
 import java.util.Optional;
 
 /** The engine of a node that is in no cluster yet. Thread-safe. */

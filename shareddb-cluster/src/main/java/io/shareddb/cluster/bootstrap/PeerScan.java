@@ -10,7 +10,7 @@ import io.shareddb.cluster.peer.Failures;
 import io.shareddb.cluster.peer.PeerClient;
 import io.shareddb.cluster.peer.PeerException;
 import io.shareddb.cluster.peer.PeerReport;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

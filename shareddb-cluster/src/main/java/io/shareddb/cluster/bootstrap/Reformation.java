@@ -3,7 +3,7 @@ package io.shareddb.cluster.bootstrap;
 import io.shareddb.cluster.bootstrap.AdoptionChoice.Candidate;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
-import io.shareddb.replication.engine.PreviousOwner;
+import io.shareddb.engine.PreviousOwner;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.discovery;
 
 import io.shareddb.cluster.member.PeerAddress;
-import io.shareddb.replication.failure.FailureText;
+import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;

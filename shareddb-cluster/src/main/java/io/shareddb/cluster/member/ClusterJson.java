@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.io.IOException;
 
 /** The JSON of this project's records: on disk, between nodes and to people. Thread-safe. */

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.member;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.shareddb.cluster.member;
 
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.util.Objects;
 
 /**

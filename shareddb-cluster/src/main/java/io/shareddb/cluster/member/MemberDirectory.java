@@ -1,8 +1,8 @@
 package io.shareddb.cluster.member;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.shareddb.replication.log.Members;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.Members;
+import io.shareddb.log.NodeId;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.member;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.util.List;
 import java.util.Optional;
 

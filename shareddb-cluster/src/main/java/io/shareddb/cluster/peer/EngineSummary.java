@@ -1,6 +1,6 @@
 package io.shareddb.cluster.peer;
 
-import io.shareddb.replication.engine.EngineKind;
+import io.shareddb.engine.EngineKind;
 
 /**
  * The engine of a node, for people.

@@ -2,9 +2,9 @@ package io.shareddb.cluster.peer;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
-import io.shareddb.replication.log.LogStart;
-import io.shareddb.replication.log.Members;
-import io.shareddb.replication.log.Position;
+import io.shareddb.log.LogStart;
+import io.shareddb.log.Members;
+import io.shareddb.log.Position;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.shareddb.cluster.peer;
 
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,8 +2,8 @@ package io.shareddb.cluster.peer;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
-import io.shareddb.replication.engine.FoundEngine;
-import io.shareddb.replication.log.Members;
+import io.shareddb.engine.FoundEngine;
+import io.shareddb.log.Members;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.shareddb.cluster.peer;
 
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 
 /**
  * Leadership has gone to another node, which may need a moment until it takes writes.

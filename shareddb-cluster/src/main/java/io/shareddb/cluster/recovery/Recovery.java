@@ -1,8 +1,8 @@
 package io.shareddb.cluster.recovery;
 
 import io.shareddb.cluster.member.RecoveryPlan;
-import io.shareddb.replication.log.Members;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.Members;
+import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -8,13 +8,13 @@ import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.role.PendingRebuild;
-import io.shareddb.replication.archive.StoppedHistory;
-import io.shareddb.replication.engine.EngineFamily;
-import io.shareddb.replication.log.LogCorruptException;
-import io.shareddb.replication.log.Members;
-import io.shareddb.replication.log.NodeId;
-import io.shareddb.replication.log.Position;
-import io.shareddb.replication.log.raft.StoppedLog;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.log.LogCorruptException;
+import io.shareddb.log.Members;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.Position;
+import io.shareddb.log.archive.StoppedHistory;
+import io.shareddb.log.raft.StoppedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -52,7 +52,7 @@ public final class Survivor implements AutoCloseable {
             StateStore store,
             Path logDirectory,
             Path archiveDirectory,
-            Collection<? extends EngineFamily> families)
+            Collection<? extends MySqlFlavor> families)
             throws IOException {
         Membership membership = LocalNode.lastMembership(store)
                 .orElseThrow(() -> new RecoveryException(

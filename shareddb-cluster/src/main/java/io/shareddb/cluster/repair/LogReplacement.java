@@ -8,7 +8,7 @@ import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.RemoveRequest;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

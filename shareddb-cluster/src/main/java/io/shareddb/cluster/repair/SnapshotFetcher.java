@@ -1,7 +1,7 @@
 package io.shareddb.cluster.repair;
 
 import io.shareddb.cluster.member.Member;
-import io.shareddb.replication.snapshot.CopyForm;
+import io.shareddb.engine.snapshot.CopyForm;
 import java.io.IOException;
 import java.io.InputStream;
 

@@ -1,8 +1,8 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.archive.TransactionArchive;
-import io.shareddb.replication.engine.EngineState;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.engine.EngineState;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.TransactionArchive;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.archive.Committed;
-import io.shareddb.replication.archive.Resolution;
-import io.shareddb.replication.archive.TransactionArchive;
-import io.shareddb.replication.archive.TransactionCursor;
-import io.shareddb.replication.archive.TransactionRecord;
-import io.shareddb.replication.gtid.EnginePosition;
+import io.shareddb.log.archive.Committed;
+import io.shareddb.log.archive.Resolution;
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.engine.EngineAccess;
+import io.shareddb.engine.EngineAccess;
 import java.util.function.Consumer;
 
 /** Connects the engine of a new leader to the log. */
@@ -13,7 +13,7 @@ public interface Captures {
      * @param epoch the leader's term
      * @param lost called once, on any thread, with the cause if the session cannot go on and was not closed; must not
      *     block
-     * @throws io.shareddb.replication.engine.EngineException if the engine does not say what it holds
+     * @throws io.shareddb.engine.EngineException if the engine does not say what it holds
      */
     CaptureSession connect(long epoch, EngineAccess engine, Consumer<Throwable> lost);
 }

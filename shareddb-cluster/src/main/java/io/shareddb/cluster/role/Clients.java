@@ -1,6 +1,6 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.engine.EngineProcess;
+import io.shareddb.engine.EngineProcess;
 import java.util.concurrent.CompletionStage;
 
 /** The sessions that write to this node's engine, as far as a role must know of them. Thread-safe, does not block. */

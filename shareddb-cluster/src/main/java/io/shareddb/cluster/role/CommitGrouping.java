@@ -1,6 +1,6 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.engine.Engine;
+import io.shareddb.engine.Engine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,10 +1,10 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.replication.archive.TransactionArchive;
-import io.shareddb.replication.log.LogState;
-import io.shareddb.replication.log.NodeId;
-import io.shareddb.replication.log.ReplicatedLog;
+import io.shareddb.log.LogState;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.archive.TransactionArchive;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;

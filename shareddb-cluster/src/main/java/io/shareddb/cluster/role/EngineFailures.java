@@ -1,6 +1,6 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.engine.BrokenEngineException;
+import io.shareddb.engine.BrokenEngineException;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

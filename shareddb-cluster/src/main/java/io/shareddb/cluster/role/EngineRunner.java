@@ -1,12 +1,12 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.repair.ReseedException;
-import io.shareddb.replication.engine.Engine;
-import io.shareddb.replication.engine.EngineException;
-import io.shareddb.replication.engine.EngineInfo;
-import io.shareddb.replication.engine.EngineProcess;
-import io.shareddb.replication.engine.IncompleteCopyException;
-import io.shareddb.replication.snapshot.FileCopies;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineInfo;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.IncompleteCopyException;
+import io.shareddb.engine.snapshot.FileCopies;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;

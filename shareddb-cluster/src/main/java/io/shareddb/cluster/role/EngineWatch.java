@@ -1,10 +1,10 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.role.AppliedSeq.Progress;
-import io.shareddb.replication.archive.TransactionArchive;
-import io.shareddb.replication.engine.Engine;
-import io.shareddb.replication.engine.EngineState;
-import io.shareddb.replication.gtid.Gtid;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineState;
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.position.Gtid;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

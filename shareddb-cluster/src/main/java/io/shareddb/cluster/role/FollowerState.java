@@ -1,15 +1,15 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.role.AppliedSeq.Progress;
-import io.shareddb.replication.archive.TransactionArchive;
-import io.shareddb.replication.archive.TransactionCursor;
-import io.shareddb.replication.archive.TransactionRecord;
-import io.shareddb.replication.archive.TransactionSummary;
-import io.shareddb.replication.engine.Engine;
-import io.shareddb.replication.engine.EngineException;
-import io.shareddb.replication.engine.EngineState;
-import io.shareddb.replication.failure.FailureText;
-import io.shareddb.replication.gtid.EnginePosition;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineState;
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.archive.TransactionSummary;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

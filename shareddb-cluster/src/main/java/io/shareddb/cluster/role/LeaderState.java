@@ -1,9 +1,9 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.engine.Engine;
-import io.shareddb.replication.engine.EngineException;
-import io.shareddb.replication.failure.FailureText;
-import io.shareddb.replication.log.LogState;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
+import io.shareddb.log.LogState;
+import io.shareddb.log.io.FailureText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

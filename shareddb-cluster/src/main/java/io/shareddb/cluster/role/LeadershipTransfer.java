@@ -1,9 +1,9 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.replication.engine.EngineException;
-import io.shareddb.replication.failure.FailureText;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.engine.EngineException;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.io.FailureText;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.role.AppliedSeq.Progress;
-import io.shareddb.replication.archive.LeadershipListener;
-import io.shareddb.replication.engine.EngineException;
-import io.shareddb.replication.engine.EngineInfo;
-import io.shareddb.replication.gtid.EnginePosition;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineInfo;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.LeadershipListener;
+import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

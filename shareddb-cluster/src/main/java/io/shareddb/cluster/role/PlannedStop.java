@@ -1,6 +1,6 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.engine.EngineException;
+import io.shareddb.engine.EngineException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 

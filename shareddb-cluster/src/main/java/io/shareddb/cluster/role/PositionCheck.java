@@ -1,13 +1,13 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.archive.Committed;
-import io.shareddb.replication.archive.Resolution;
-import io.shareddb.replication.archive.TransactionArchive;
-import io.shareddb.replication.engine.EngineFamily;
-import io.shareddb.replication.engine.EngineState;
-import io.shareddb.replication.gtid.EnginePosition;
-import io.shareddb.replication.gtid.Gtid;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.engine.EngineState;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.Committed;
+import io.shareddb.log.archive.Resolution;
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.Gtid;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ final class PositionCheck {
      * @param leads this node leads, so nobody else opens an epoch meanwhile
      */
     Verdict judge(
-            EngineFamily family,
+            MySqlFlavor family,
             EngineState state,
             boolean madeAnew,
             @Nullable String verified,
@@ -90,7 +90,7 @@ final class PositionCheck {
      * What it holds beyond the history was written by this node's engine in the last epoch, or in the one before that
      * was opened to add it.
      */
-    private boolean goesOn(EngineFamily family, EngineState state, @Nullable String adding) {
+    private boolean goesOn(MySqlFlavor family, EngineState state, @Nullable String adding) {
         Committed end = archive.committed();
         boolean begun =
                 state.originated().filter(last -> last.text().equals(adding)).isPresent();

@@ -1,9 +1,9 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.archive.Committed;
-import io.shareddb.replication.engine.Engine;
-import io.shareddb.replication.engine.EngineException;
-import io.shareddb.replication.engine.EngineState;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineState;
+import io.shareddb.log.archive.Committed;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -2,10 +2,10 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.repair.Reseed;
 import io.shareddb.cluster.repair.ReseedException;
-import io.shareddb.replication.engine.DivergedException;
-import io.shareddb.replication.engine.Engine;
-import io.shareddb.replication.engine.IncompleteCopyException;
-import io.shareddb.replication.snapshot.FileCopies;
+import io.shareddb.engine.DivergedException;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.IncompleteCopyException;
+import io.shareddb.engine.snapshot.FileCopies;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

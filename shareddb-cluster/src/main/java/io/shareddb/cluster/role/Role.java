@@ -1,9 +1,9 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.replication.archive.LeadershipListener;
-import io.shareddb.replication.gtid.EnginePosition;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.LeadershipListener;
+import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

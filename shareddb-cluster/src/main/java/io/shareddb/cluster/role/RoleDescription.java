@@ -2,7 +2,7 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
-import io.shareddb.replication.log.RemovedException;
+import io.shareddb.log.RemovedException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.archive.LeadershipListener;
-import io.shareddb.replication.log.NodeId;
-import io.shareddb.replication.log.ReplicatedLog;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.archive.LeadershipListener;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;

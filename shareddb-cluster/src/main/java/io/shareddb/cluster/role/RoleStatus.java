@@ -5,8 +5,8 @@ import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.repair.Reseed;
-import io.shareddb.replication.archive.TransactionArchive;
-import io.shareddb.replication.engine.EngineProcess;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.log.archive.TransactionArchive;
 import java.util.Optional;
 
 /** How this node does, put together from its role and its history. Thread-safe, does not block. */

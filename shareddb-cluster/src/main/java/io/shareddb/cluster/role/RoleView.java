@@ -1,8 +1,8 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.NodeState;
-import io.shareddb.replication.archive.TransactionArchive;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.TransactionArchive;
 import java.util.Optional;
 
 /**

@@ -1,8 +1,8 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.replication.log.Members;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.Members;
+import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.engine.Engine;
-import io.shareddb.replication.gtid.EnginePosition;
+import io.shareddb.engine.Engine;
+import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -1,6 +1,6 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.gtid.EnginePosition;
+import io.shareddb.log.position.EnginePosition;
 
 /** What to do with an engine whose content is compared with the history. */
 sealed interface Verdict {

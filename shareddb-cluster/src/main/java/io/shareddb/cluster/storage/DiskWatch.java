@@ -1,7 +1,7 @@
 package io.shareddb.cluster.storage;
 
 import io.shareddb.cluster.peer.DiskLevel;
-import io.shareddb.replication.failure.FailureText;
+import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,6 @@
 package io.shareddb.cluster.storage;
 
-import io.shareddb.replication.log.LogSegment;
+import io.shareddb.log.LogSegment;
 import java.util.List;
 
 /** Which part of the log is too much. Stateless. */

@@ -6,7 +6,7 @@ import io.shareddb.cluster.peer.DiskStatus;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.replication.log.LogSegment;
+import io.shareddb.log.LogSegment;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;

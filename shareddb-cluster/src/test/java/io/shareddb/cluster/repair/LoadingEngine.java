@@ -1,12 +1,12 @@
 package io.shareddb.cluster.repair;
 
-import io.shareddb.replication.engine.Engine;
-import io.shareddb.replication.engine.EngineInfo;
-import io.shareddb.replication.engine.EngineState;
-import io.shareddb.replication.engine.RelayAddress;
-import io.shareddb.replication.gtid.EnginePosition;
-import io.shareddb.replication.snapshot.SnapshotLoader;
-import io.shareddb.replication.snapshot.SnapshotSource;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineInfo;
+import io.shareddb.engine.EngineState;
+import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.snapshot.SnapshotLoader;
+import io.shareddb.engine.snapshot.SnapshotSource;
+import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 
 /** An engine that can be loaded and nothing else. */

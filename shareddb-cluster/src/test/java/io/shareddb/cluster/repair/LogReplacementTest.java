@@ -13,7 +13,7 @@ import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.RemoveRequest;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.shareddb.cluster.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

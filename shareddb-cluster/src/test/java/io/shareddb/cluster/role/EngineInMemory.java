@@ -1,21 +1,21 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.engine.AccountDialect;
-import io.shareddb.replication.engine.ActivityDialect;
-import io.shareddb.replication.engine.CaptureDialect;
-import io.shareddb.replication.engine.Credentials;
-import io.shareddb.replication.engine.DefinitionDialect;
-import io.shareddb.replication.engine.Engine;
-import io.shareddb.replication.engine.EngineAccess;
-import io.shareddb.replication.engine.EngineFamily;
-import io.shareddb.replication.engine.EngineState;
-import io.shareddb.replication.engine.FileStage;
-import io.shareddb.replication.engine.RelayDialect;
-import io.shareddb.replication.engine.SessionDialect;
-import io.shareddb.replication.engine.StatementPolicy;
-import io.shareddb.replication.engine.mariadb.MariaDbFamily;
-import io.shareddb.replication.gtid.EnginePosition;
-import io.shareddb.replication.gtid.Gtid;
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.EngineState;
+import io.shareddb.engine.mysql.flavor.AccountDialect;
+import io.shareddb.engine.mysql.flavor.ActivityDialect;
+import io.shareddb.engine.mysql.flavor.CaptureDialect;
+import io.shareddb.engine.mysql.flavor.DefinitionDialect;
+import io.shareddb.engine.mysql.flavor.FileStage;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.flavor.RelayDialect;
+import io.shareddb.engine.mysql.flavor.SessionDialect;
+import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.Gtid;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -24,8 +24,8 @@ import javax.sql.DataSource;
  * What engines that are only in memory have in common: MariaDB's family, whose administered engine they are, and
  * nothing to connect to.
  */
-public record EngineInMemory(Engine administered) implements EngineFamily {
-    private static final EngineFamily MARIADB = new MariaDbFamily();
+public record EngineInMemory(Engine administered) implements MySqlFlavor {
+    private static final MySqlFlavor MARIADB = new MariaDbFamily();
     private static final DataSource NO_CONNECTIONS = (DataSource) Proxy.newProxyInstance(
             EngineInMemory.class.getClassLoader(), new Class<?>[] {DataSource.class}, (proxy, method, arguments) -> {
                 throw new AssertionError("nobody connects to an engine in memory: " + method.getName());

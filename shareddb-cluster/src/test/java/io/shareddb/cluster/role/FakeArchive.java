@@ -1,14 +1,14 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.archive.Committed;
-import io.shareddb.replication.archive.Resolution;
-import io.shareddb.replication.archive.TransactionArchive;
-import io.shareddb.replication.archive.TransactionCursor;
-import io.shareddb.replication.archive.TransactionRecord;
-import io.shareddb.replication.engine.mariadb.MariaDbFamily;
-import io.shareddb.replication.gtid.EnginePosition;
-import io.shareddb.replication.gtid.Gtid;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.Committed;
+import io.shareddb.log.archive.Resolution;
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.Gtid;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

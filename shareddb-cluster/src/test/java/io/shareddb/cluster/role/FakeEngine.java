@@ -1,18 +1,18 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.replication.engine.BrokenEngineException;
-import io.shareddb.replication.engine.Engine;
-import io.shareddb.replication.engine.EngineAccess;
-import io.shareddb.replication.engine.EngineException;
-import io.shareddb.replication.engine.EngineFamily;
-import io.shareddb.replication.engine.EngineInfo;
-import io.shareddb.replication.engine.EngineProcess;
-import io.shareddb.replication.engine.EngineState;
-import io.shareddb.replication.engine.IncompleteCopyException;
-import io.shareddb.replication.engine.RelayAddress;
-import io.shareddb.replication.gtid.EnginePosition;
-import io.shareddb.replication.snapshot.SnapshotLoader;
-import io.shareddb.replication.snapshot.SnapshotSource;
+import io.shareddb.engine.BrokenEngineException;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineInfo;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.EngineState;
+import io.shareddb.engine.IncompleteCopyException;
+import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.snapshot.SnapshotLoader;
+import io.shareddb.engine.snapshot.SnapshotSource;
+import io.shareddb.log.position.EnginePosition;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * something right before any of them, and make any of them fail.
  */
 final class FakeEngine implements EngineProcess, Engine, Captures {
-    private final EngineFamily family = new EngineInMemory(this);
+    private final MySqlFlavor family = new EngineInMemory(this);
     private final FakeArchive archive;
     private final ManualThread thread;
 
@@ -170,7 +170,7 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
     public void knowCommitted(Supplier<EnginePosition> known) {}
 
     @Override
-    public EngineFamily family() {
+    public MySqlFlavor family() {
         return family;
     }
 

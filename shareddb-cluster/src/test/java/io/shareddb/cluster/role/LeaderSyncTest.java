@@ -6,7 +6,7 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.role.Clients.Work;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.shareddb.cluster.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.peer.NodeState;
-import io.shareddb.replication.engine.EngineException;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.engine.EngineException;
+import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

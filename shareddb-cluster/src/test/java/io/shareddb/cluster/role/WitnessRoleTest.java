@@ -8,7 +8,7 @@ import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

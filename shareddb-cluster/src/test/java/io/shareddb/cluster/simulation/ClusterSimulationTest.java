@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.shareddb.replication.log.simulation.LibraryErrors;
+import io.shareddb.log.simulation.LibraryErrors;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;

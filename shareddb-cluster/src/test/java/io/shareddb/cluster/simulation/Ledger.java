@@ -1,6 +1,6 @@
 package io.shareddb.cluster.simulation;
 
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

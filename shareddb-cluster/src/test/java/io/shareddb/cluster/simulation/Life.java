@@ -1,6 +1,6 @@
 package io.shareddb.cluster.simulation;
 
-import io.shareddb.replication.log.simulation.VirtualTime;
+import io.shareddb.log.simulation.VirtualTime;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 

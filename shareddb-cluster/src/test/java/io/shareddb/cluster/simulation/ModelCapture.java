@@ -1,14 +1,14 @@
 package io.shareddb.cluster.simulation;
 
 import io.shareddb.cluster.role.CaptureSession;
-import io.shareddb.replication.archive.EpochOpening;
-import io.shareddb.replication.archive.EpochWriter;
-import io.shareddb.replication.archive.Fragment;
-import io.shareddb.replication.archive.LogArchive;
-import io.shareddb.replication.engine.EngineException;
-import io.shareddb.replication.gtid.EnginePosition;
-import io.shareddb.replication.log.NodeId;
-import io.shareddb.replication.log.ReplicatedLog;
+import io.shareddb.engine.EngineException;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.archive.EpochOpening;
+import io.shareddb.log.archive.EpochWriter;
+import io.shareddb.log.archive.Fragment;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.position.EnginePosition;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;

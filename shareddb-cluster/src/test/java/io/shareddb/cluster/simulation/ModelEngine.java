@@ -1,21 +1,21 @@
 package io.shareddb.cluster.simulation;
 
 import io.shareddb.cluster.role.EngineInMemory;
-import io.shareddb.replication.engine.DivergedException;
-import io.shareddb.replication.engine.Engine;
-import io.shareddb.replication.engine.EngineAccess;
-import io.shareddb.replication.engine.EngineException;
-import io.shareddb.replication.engine.EngineFamily;
-import io.shareddb.replication.engine.EngineInfo;
-import io.shareddb.replication.engine.EngineProcess;
-import io.shareddb.replication.engine.EngineState;
-import io.shareddb.replication.engine.IncompleteCopyException;
-import io.shareddb.replication.engine.RelayAddress;
-import io.shareddb.replication.gtid.EnginePosition;
-import io.shareddb.replication.gtid.Gtid;
-import io.shareddb.replication.snapshot.FileCopies;
-import io.shareddb.replication.snapshot.SnapshotLoader;
-import io.shareddb.replication.snapshot.SnapshotSource;
+import io.shareddb.engine.DivergedException;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineInfo;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.EngineState;
+import io.shareddb.engine.IncompleteCopyException;
+import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.snapshot.FileCopies;
+import io.shareddb.engine.snapshot.SnapshotLoader;
+import io.shareddb.engine.snapshot.SnapshotSource;
+import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.Gtid;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +78,7 @@ final class ModelEngine implements EngineProcess, Engine {
         record Lost() implements Result {}
     }
 
-    private final EngineFamily family = new EngineInMemory(this);
+    private final MySqlFlavor family = new EngineInMemory(this);
     private final String name;
     private final ModelDisk disk = new ModelDisk();
     private final Random random;
@@ -390,7 +390,7 @@ final class ModelEngine implements EngineProcess, Engine {
     }
 
     @Override
-    public EngineFamily family() {
+    public MySqlFlavor family() {
         return family;
     }
 

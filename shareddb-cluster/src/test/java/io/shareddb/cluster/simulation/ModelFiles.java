@@ -1,10 +1,10 @@
 package io.shareddb.cluster.simulation;
 
-import io.shareddb.replication.engine.EngineFamily;
-import io.shareddb.replication.gtid.EnginePosition;
-import io.shareddb.replication.snapshot.FileCopies;
-import io.shareddb.replication.snapshot.SnapshotProgress;
-import io.shareddb.replication.snapshot.SnapshotSource;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.snapshot.FileCopies;
+import io.shareddb.engine.snapshot.SnapshotProgress;
+import io.shareddb.engine.snapshot.SnapshotSource;
+import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Files of another engine: received beside what this one holds, which stays until they take its place. */
 final class ModelFiles implements FileCopies {
-    private final EngineFamily family;
+    private final MySqlFlavor family;
     private final Consumer<ModelCopy> replace;
     private @Nullable ModelCopy received;
 
     /** @param replace puts a copy in the place of what the engine holds; takes time, in which the operator may end */
-    ModelFiles(EngineFamily family, Consumer<ModelCopy> replace) {
+    ModelFiles(MySqlFlavor family, Consumer<ModelCopy> replace) {
         this.family = family;
         this.replace = replace;
     }

@@ -1,9 +1,9 @@
 package io.shareddb.cluster.simulation;
 
-import io.shareddb.replication.archive.LogArchive;
-import io.shareddb.replication.archive.Resolution;
-import io.shareddb.replication.archive.TransactionCursor;
-import io.shareddb.replication.archive.TransactionRecord;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.Resolution;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.shareddb.cluster.simulation;
 
 import io.shareddb.cluster.role.RoleExecutor;
-import io.shareddb.replication.log.simulation.VirtualTime;
+import io.shareddb.log.simulation.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package io.shareddb.junit;
 
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.shareddb.junit;
 
-import io.shareddb.server.SharedDbNode;
-import io.shareddb.server.config.NodeConfig;
+import io.shareddb.node.SharedDbNode;
+import io.shareddb.node.config.NodeConfig;
 import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

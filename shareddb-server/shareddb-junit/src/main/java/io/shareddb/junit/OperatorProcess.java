@@ -1,9 +1,9 @@
 package io.shareddb.junit;
 
 import io.shareddb.junit.internal.Processes;
-import io.shareddb.server.config.Setting;
-import io.shareddb.server.layout.NodeLayout;
-import io.shareddb.server.layout.PidFile;
+import io.shareddb.node.config.Setting;
+import io.shareddb.node.layout.NodeLayout;
+import io.shareddb.node.layout.PidFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.shareddb.junit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.junit.internal.Trees;
-import io.shareddb.replication.engine.managed.EngineBinaries;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;

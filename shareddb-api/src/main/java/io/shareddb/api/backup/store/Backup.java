@@ -1,7 +1,7 @@
 package io.shareddb.api.backup.store;
 
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.replication.dump.TableChecksum;
+import io.shareddb.engine.mysql.dump.TableChecksum;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -3,7 +3,7 @@ package io.shareddb.api.backup.store;
 import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

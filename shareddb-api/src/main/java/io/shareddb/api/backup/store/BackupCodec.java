@@ -1,7 +1,7 @@
 package io.shareddb.api.backup.store;
 
-import io.shareddb.replication.dump.BulkInputStream;
-import io.shareddb.replication.dump.DumpException;
+import io.shareddb.engine.mysql.dump.BulkInputStream;
+import io.shareddb.engine.mysql.dump.DumpException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;

@@ -1,8 +1,8 @@
 package io.shareddb.api.backup.store;
 
-import io.shareddb.replication.failure.FailureText;
-import io.shareddb.replication.folder.DurableFiles;
-import io.shareddb.replication.folder.Folders;
+import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.Folders;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.DirectoryStream;

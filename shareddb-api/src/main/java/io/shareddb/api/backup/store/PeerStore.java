@@ -7,7 +7,7 @@ import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Scope;
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.replication.log.NodeId;
+import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.shareddb.api.backup.store;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.cluster.member.ClusterJson;
-import io.shareddb.replication.dump.BulkInputStream;
-import io.shareddb.replication.dump.DumpException;
+import io.shareddb.engine.mysql.dump.BulkInputStream;
+import io.shareddb.engine.mysql.dump.DumpException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

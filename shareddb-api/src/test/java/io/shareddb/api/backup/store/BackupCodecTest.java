@@ -3,7 +3,7 @@ package io.shareddb.api.backup.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.shareddb.replication.dump.DumpException;
+import io.shareddb.engine.mysql.dump.DumpException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,13 +1,13 @@
 package io.shareddb.server.chaos;
 
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Trees;
-import io.shareddb.replication.engine.EngineUnderTest;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.junit.internal.Trees;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import io.shareddb.server.endtoend.SmallDisk;
 import java.io.IOException;
 import java.net.http.HttpResponse;

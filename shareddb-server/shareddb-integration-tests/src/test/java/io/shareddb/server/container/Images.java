@@ -1,6 +1,6 @@
 package io.shareddb.server.container;
 
-import io.shareddb.replication.engine.managed.EngineBinaries;
+import io.shareddb.engine.mysql.managed.EngineBinaries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.server.layout.ClusterSecretFile;
+import io.shareddb.node.layout.ClusterSecretFile;
 import io.shareddb.testing.Tags;
 import java.io.StringReader;
 import java.net.URI;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
@@ -11,7 +12,6 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
-import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;

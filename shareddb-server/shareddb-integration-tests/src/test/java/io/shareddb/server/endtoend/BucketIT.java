@@ -8,7 +8,7 @@ import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.file.Files;

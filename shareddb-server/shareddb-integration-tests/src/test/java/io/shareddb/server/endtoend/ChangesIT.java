@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.replication.engine.EngineUnderTest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

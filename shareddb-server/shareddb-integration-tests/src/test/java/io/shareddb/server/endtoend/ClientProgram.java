@@ -1,7 +1,7 @@
 package io.shareddb.server.endtoend;
 
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
-import io.shareddb.replication.engine.EngineUnderTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
 import java.net.URI;
 import java.net.http.HttpClient;

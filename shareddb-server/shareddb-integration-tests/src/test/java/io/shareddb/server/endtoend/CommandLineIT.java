@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.internal.Trees;
-import io.shareddb.server.layout.ClusterSecretFile;
+import io.shareddb.node.layout.ClusterSecretFile;
 import io.shareddb.testing.ExpectedLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
 import java.sql.Connection;
 import java.sql.DriverManager;

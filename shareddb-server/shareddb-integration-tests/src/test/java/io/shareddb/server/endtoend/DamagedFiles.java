@@ -2,7 +2,7 @@ package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.server.layout.NodeLayout;
+import io.shareddb.node.layout.NodeLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -2,13 +2,13 @@ package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.replication.engine.EngineUnderTest;
-import io.shareddb.server.SharedDbNode;
-import io.shareddb.server.SharedDbNodeBuilder;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.SharedDbNode;
+import io.shareddb.node.SharedDbNodeBuilder;
+import io.shareddb.node.config.Setting;
 import io.shareddb.server.examples.EmbeddedNode;
 import io.shareddb.testing.Tags;
 import java.io.IOException;

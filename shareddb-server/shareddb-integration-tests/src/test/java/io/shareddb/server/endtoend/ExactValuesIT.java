@@ -3,9 +3,9 @@ package io.shareddb.server.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestDatabase;
-import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.testing.Tags;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

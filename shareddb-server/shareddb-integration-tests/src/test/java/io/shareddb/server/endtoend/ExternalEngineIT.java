@@ -2,14 +2,14 @@ package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.replication.engine.EngineUnderTest;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Tags;
 import java.nio.file.Files;

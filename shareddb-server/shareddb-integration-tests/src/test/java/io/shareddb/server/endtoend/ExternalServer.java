@@ -1,18 +1,18 @@
 package io.shareddb.server.endtoend;
 
 import com.mysql.cj.jdbc.MysqlDataSource;
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.mysql.EngineUnderTest;
+import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.replication.engine.Credentials;
-import io.shareddb.replication.engine.DataSourceFactory;
-import io.shareddb.replication.engine.EngineUnderTest;
-import io.shareddb.replication.engine.managed.EngineBinaries;
-import io.shareddb.replication.engine.managed.ManagedEngine;
-import io.shareddb.replication.engine.managed.ManagedEngineConfig;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;

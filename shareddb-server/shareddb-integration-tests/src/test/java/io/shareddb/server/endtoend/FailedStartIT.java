@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.server.SharedDbNode;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.SharedDbNode;
+import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.net.InetAddress;

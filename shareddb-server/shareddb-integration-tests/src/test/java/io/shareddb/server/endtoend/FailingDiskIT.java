@@ -6,7 +6,7 @@ import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.io.IOException;

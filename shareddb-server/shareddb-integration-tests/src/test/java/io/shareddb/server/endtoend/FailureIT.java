@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mysql.cj.jdbc.exceptions.CommunicationsException;
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.junit.internal.Trees;
-import io.shareddb.replication.engine.EngineAccess;
-import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

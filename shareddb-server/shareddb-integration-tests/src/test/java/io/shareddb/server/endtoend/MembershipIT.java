@@ -10,7 +10,7 @@ import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Trees;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import io.shareddb.testing.ExpectedLog;
 import java.io.IOException;
 import java.sql.Connection;

@@ -1,9 +1,9 @@
 package io.shareddb.server.endtoend;
 
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
-import io.shareddb.replication.engine.EngineUnderTest;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import io.shareddb.testing.Tags;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,10 @@
 package io.shareddb.server.endtoend;
 
+import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.FreePorts;
-import io.shareddb.replication.engine.managed.EngineBinaries;
-import io.shareddb.replication.folder.Folders;
+import io.shareddb.log.io.Folders;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.time.Duration;

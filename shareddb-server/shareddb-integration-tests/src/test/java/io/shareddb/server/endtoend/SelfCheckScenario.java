@@ -3,12 +3,12 @@ package io.shareddb.server.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.replication.engine.EngineUnderTest;
-import io.shareddb.server.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.ExitCodes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

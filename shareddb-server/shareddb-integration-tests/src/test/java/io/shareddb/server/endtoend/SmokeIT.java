@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.junit.internal.Trees;
-import io.shareddb.replication.engine.EngineUnderTest;
-import io.shareddb.server.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.testing.ExpectedLog;
 import io.shareddb.testing.Tags;
 import java.io.ByteArrayInputStream;

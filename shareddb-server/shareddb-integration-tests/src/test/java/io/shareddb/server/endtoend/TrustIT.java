@@ -3,7 +3,7 @@ package io.shareddb.server.endtoend;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

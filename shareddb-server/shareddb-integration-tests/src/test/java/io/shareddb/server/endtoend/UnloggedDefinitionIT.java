@@ -2,6 +2,7 @@ package io.shareddb.server.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
@@ -10,8 +11,7 @@ import io.shareddb.junit.internal.FreePorts;
 import io.shareddb.junit.internal.Poll;
 import io.shareddb.junit.internal.Processes;
 import io.shareddb.junit.internal.Trees;
-import io.shareddb.replication.engine.EngineUnderTest;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -7,7 +7,7 @@ import io.shareddb.junit.NodeMode;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Engines;
-import io.shareddb.server.config.Setting;
+import io.shareddb.node.config.Setting;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,6 @@
 package io.shareddb.server.examples;
 
-import io.shareddb.server.SharedDbNode;
+import io.shareddb.node.SharedDbNode;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import io.shareddb.replication.engine.Credentials;
-import io.shareddb.server.access.Accounts;
-import io.shareddb.server.routing.Consistency;
+import io.shareddb.engine.Credentials;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.sql.Consistency;
 import io.shareddb.testing.Tags;
 import java.io.IOException;
 import java.nio.file.Files;

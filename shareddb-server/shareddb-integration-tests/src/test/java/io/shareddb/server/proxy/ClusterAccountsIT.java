@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.shareddb.cluster.peer.PasswordRequest;
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.junit.SharedDbTest;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;
-import io.shareddb.replication.engine.Credentials;
-import io.shareddb.replication.engine.EngineUnderTest;
-import io.shareddb.server.layout.PasswordInbox;
+import io.shareddb.node.layout.PasswordInbox;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;

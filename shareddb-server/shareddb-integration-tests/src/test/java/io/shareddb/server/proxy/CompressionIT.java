@@ -2,9 +2,9 @@ package io.shareddb.server.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.server.access.ClientTls;
-import io.shareddb.server.tls.CertificateFiles;
-import io.shareddb.server.tls.ClientCertificate;
+import io.shareddb.node.tls.CertificateFiles;
+import io.shareddb.node.tls.ClientCertificate;
+import io.shareddb.proxy.mysql.auth.ClientTls;
 import io.shareddb.testing.Tags;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

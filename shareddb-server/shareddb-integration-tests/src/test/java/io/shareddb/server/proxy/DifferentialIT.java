@@ -2,9 +2,9 @@ package io.shareddb.server.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.shareddb.proxy.mysql.sql.Consistency;
 import io.shareddb.server.proxy.Comparison.Mode;
 import io.shareddb.server.proxy.Comparison.Server;
-import io.shareddb.server.routing.Consistency;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;

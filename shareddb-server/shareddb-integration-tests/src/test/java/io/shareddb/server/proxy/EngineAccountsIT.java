@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.mysql.cj.jdbc.JdbcConnection;
-import io.shareddb.replication.engine.Credentials;
-import io.shareddb.server.access.Whitelist;
-import io.shareddb.server.accounts.EngineAccounts;
-import io.shareddb.server.proxy.config.ProxyConfig;
+import io.shareddb.engine.Credentials;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.mysql.accounts.EngineAccounts;
+import io.shareddb.proxy.mysql.auth.Whitelist;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

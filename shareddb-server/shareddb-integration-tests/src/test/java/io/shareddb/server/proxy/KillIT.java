@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.mysql.cj.jdbc.JdbcConnection;
-import io.shareddb.replication.engine.Credentials;
-import io.shareddb.server.accounts.EngineAccounts;
+import io.shareddb.engine.Credentials;
+import io.shareddb.proxy.mysql.accounts.EngineAccounts;
 import io.shareddb.testing.Tags;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -3,8 +3,8 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.shareddb.server.access.Accounts;
-import io.shareddb.server.accounts.LeaderOnlyAccounts;
+import io.shareddb.proxy.mysql.accounts.LeaderOnlyAccounts;
+import io.shareddb.proxy.mysql.auth.Accounts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.sql.SQLException;

@@ -117,7 +117,7 @@ class PreparedStatementsIT {
                     read.setBinaryStream(1, new ByteArrayInputStream(new byte[bytes]), bytes);
                     read.setString(2, "!");
                     boolean local =
-                            !transaction && bytes <= io.shareddb.server.session.state.PreparedStatement.MAX_HELD_BYTES;
+                            !transaction && bytes <= io.shareddb.proxy.mysql.state.PreparedStatement.MAX_HELD_BYTES;
                     assertThat(value(read)).isEqualTo((local ? "follower" : "leader") + bytes + "!");
                 }
             }

@@ -1,14 +1,14 @@
 package io.shareddb.server.proxy;
 
 import com.mysql.cj.jdbc.MysqlDataSource;
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.mysql.EngineUnderTest;
+import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
 import io.shareddb.junit.internal.FreePorts;
-import io.shareddb.replication.engine.Credentials;
-import io.shareddb.replication.engine.DataSourceFactory;
-import io.shareddb.replication.engine.EngineUnderTest;
-import io.shareddb.replication.engine.managed.ManagedEngine;
-import io.shareddb.replication.engine.managed.ManagedEngineConfig;
-import io.shareddb.server.accounts.EngineAccounts;
-import io.shareddb.server.cluster.LocalEngine;
+import io.shareddb.proxy.mysql.accounts.EngineAccounts;
+import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;

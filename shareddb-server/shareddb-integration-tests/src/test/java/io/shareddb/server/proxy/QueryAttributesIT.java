@@ -3,6 +3,7 @@ package io.shareddb.server.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mysql.cj.jdbc.JdbcStatement;
+import io.shareddb.engine.mysql.EngineUnderTest;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.command.QueryAttributes;
@@ -10,7 +11,6 @@ import io.shareddb.protocol.packet.ColumnType;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.CommandCode;
-import io.shareddb.replication.engine.EngineUnderTest;
 import io.shareddb.testing.Tags;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.shareddb.engine.Credentials;
 import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.handshake.Greeting;
 import io.shareddb.protocol.handshake.LoginPacket;
 import io.shareddb.protocol.packet.ErrPacket;
-import io.shareddb.replication.engine.Credentials;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;

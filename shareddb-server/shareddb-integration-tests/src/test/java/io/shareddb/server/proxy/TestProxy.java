@@ -1,10 +1,11 @@
 package io.shareddb.server.proxy;
 
-import io.shareddb.replication.engine.Credentials;
-import io.shareddb.server.access.Accounts;
-import io.shareddb.server.access.PeerCredentials;
-import io.shareddb.server.access.Whitelist;
-import io.shareddb.server.proxy.config.ProxyConfig;
+import io.shareddb.engine.Credentials;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.mysql.MySqlProxy;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.PeerCredentials;
+import io.shareddb.proxy.mysql.auth.Whitelist;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;

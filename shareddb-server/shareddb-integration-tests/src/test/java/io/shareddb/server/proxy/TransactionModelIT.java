@@ -2,7 +2,7 @@ package io.shareddb.server.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.server.proxy.config.ProxyConfig;
+import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.testing.Depth;
 import io.shareddb.testing.Seed;
 import io.shareddb.testing.Tags;

@@ -1,6 +1,6 @@
 package io.shareddb.server.proxy;
 
-import io.shareddb.server.proxy.config.ProxyConfig;
+import io.shareddb.proxy.config.ProxyConfig;
 import java.nio.file.Path;
 import java.util.List;
 

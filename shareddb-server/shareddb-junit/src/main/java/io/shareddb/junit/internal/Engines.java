@@ -1,6 +1,6 @@
 package io.shareddb.junit.internal;
 
-import io.shareddb.replication.engine.sql.Content;
+import io.shareddb.engine.mysql.admin.Content;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;

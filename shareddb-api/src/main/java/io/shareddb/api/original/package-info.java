@@ -1,5 +1,0 @@
-/** Paths of Flux Shared DB, the original, for tools that ask for them. */
-@NullMarked
-package io.shareddb.api.original;
-
-import org.jspecify.annotations.NullMarked;

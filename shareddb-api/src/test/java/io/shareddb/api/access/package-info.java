@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.api.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.api.activity;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.api.audit;
-
-import org.jspecify.annotations.NullMarked;

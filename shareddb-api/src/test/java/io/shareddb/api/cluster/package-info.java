@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.api.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.api.endpoint;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.api.management;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.cluster.bootstrap;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.cluster.discovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.cluster.member;
-
-import org.jspecify.annotations.NullMarked;

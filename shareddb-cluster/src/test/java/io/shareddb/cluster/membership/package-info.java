@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.cluster.membership;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.cluster.peer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.cluster.repair;
-
-import org.jspecify.annotations.NullMarked;

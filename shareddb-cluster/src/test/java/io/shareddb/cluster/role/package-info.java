@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.cluster.role;
-
-import org.jspecify.annotations.NullMarked;

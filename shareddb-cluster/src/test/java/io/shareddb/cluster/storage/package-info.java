@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.cluster.storage;
-
-import org.jspecify.annotations.NullMarked;

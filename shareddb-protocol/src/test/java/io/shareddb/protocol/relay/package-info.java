@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.protocol.relay;
-
-import org.jspecify.annotations.NullMarked;

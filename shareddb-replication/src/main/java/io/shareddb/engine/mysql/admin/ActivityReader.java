@@ -1,0 +1,111 @@
+package io.shareddb.engine.mysql.admin;
+
+import io.shareddb.engine.mysql.flavor.ActivityDialect;
+import io.shareddb.engine.mysql.flavor.ConnectionActivity;
+import io.shareddb.engine.mysql.flavor.ConnectionActivity.OpenTransaction;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads what connections do from the tables that all engines have. Stateless.
+ *
+ * @param rowsRead the column of {@code PROCESSLIST} that has it; {@code NULL} for none
+ * @param locks finds out which transactions wait for which, and is asked only while some do
+ */
+public record ActivityReader(String rowsRead, LockWaits locks) implements ActivityDialect {
+    private static final int LIMIT_SECONDS = 2;
+
+    private static final String TRANSACTIONS = "SELECT trx_id, trx_mysql_thread_id,"
+            + " TIMESTAMPDIFF(MICROSECOND, trx_started, NOW(6)) DIV 1000, trx_rows_modified, trx_state = 'LOCK WAIT'"
+            + " FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id > 0";
+
+    /** Who waits for whom. */
+    @FunctionalInterface
+    public interface LockWaits {
+        /** Pairs of transactions' ids; a waiting one may be there several times. */
+        List<Wait> read(Statement statement) throws SQLException;
+    }
+
+    /**
+     * One transaction waits for a lock that another one has, or waits for as well.
+     *
+     * @param waiting its id
+     * @param blocking the other one's
+     */
+    public record Wait(String waiting, String blocking) {}
+
+    private record Transaction(long connection, OpenTransaction state) {}
+
+    @Override
+    public List<ConnectionActivity> read(Connection administration) throws SQLException {
+        try (Statement statement = administration.createStatement()) {
+            statement.setQueryTimeout(LIMIT_SECONDS);
+            Map<String, Transaction> transactions = transactions(statement);
+            boolean waits =
+                    transactions.values().stream().anyMatch(open -> open.state().waits());
+            Map<Long, Long> blockers = waits ? blockers(transactions, locks.read(statement)) : Map.of();
+            Map<Long, OpenTransaction> open = new HashMap<>();
+            transactions.values().forEach(found -> open.put(found.connection(), found.state()));
+            List<ConnectionActivity> connections = new ArrayList<>();
+            try (ResultSet rows =
+                    statement.executeQuery("SELECT ID, STATE, " + rowsRead + " FROM information_schema.PROCESSLIST")) {
+                while (rows.next()) {
+                    long id = rows.getLong(1);
+                    String state = rows.getString(2);
+                    long read = rows.getLong(3);
+                    connections.add(new ConnectionActivity(
+                            id,
+                            state == null ? "" : state,
+                            rows.wasNull() ? null : read,
+                            open.get(id),
+                            blockers.getOrDefault(id, 0L)));
+                }
+            }
+            return connections;
+        }
+    }
+
+    private static Map<String, Transaction> transactions(Statement statement) throws SQLException {
+        Map<String, Transaction> found = new HashMap<>();
+        try (ResultSet rows = statement.executeQuery(TRANSACTIONS)) {
+            while (rows.next()) {
+                OpenTransaction state =
+                        new OpenTransaction(Math.max(0, rows.getLong(3)), rows.getLong(4), rows.getBoolean(5));
+                found.put(rows.getString(1), new Transaction(rows.getLong(2), state));
+            }
+        }
+        return found;
+    }
+
+    /** By connection. Others that wait for the same lock are in the way too: the one that does not wait comes first. */
+    private static Map<Long, Long> blockers(Map<String, Transaction> transactions, List<Wait> waits) {
+        Map<Long, Long> blockers = new HashMap<>();
+        for (boolean waiting : new boolean[] {false, true}) {
+            for (Wait wait : waits) {
+                Transaction waiter = transactions.get(wait.waiting());
+                Transaction blocker = transactions.get(wait.blocking());
+                if (waiter != null && blocker != null && blocker.state().waits() == waiting) {
+                    blockers.putIfAbsent(waiter.connection(), blocker.connection());
+                }
+            }
+        }
+        return blockers;
+    }
+
+    /** Of a query with the waiting transaction's id and the blocking one's. */
+    public static List<Wait> waits(Statement statement, String sql) throws SQLException {
+        List<Wait> waits = new ArrayList<>();
+        try (ResultSet rows = statement.executeQuery(sql)) {
+            while (rows.next()) {
+                waits.add(new Wait(rows.getString(1), rows.getString(2)));
+            }
+        }
+        return waits;
+    }
+}

@@ -1,0 +1,110 @@
+package io.shareddb.engine.mysql.admin;
+
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps disabled events disabled across changes of leader. Appliers mark every event as disabled on replicas, whatever
+ * its owner said. So the leader writes down which events do not run, and the next leader enables the others.
+ * Thread-safe.
+ *
+ * <p>The rows are in the table of {@link GlobalVariables}, which is replicated and copied. Their change number is 0, so
+ * no engine takes them for variables.
+ */
+public final class EventStates {
+    private static final Logger log = LoggerFactory.getLogger(EventStates.class);
+
+    private static final String PREFIX = "EVENT ";
+    private static final String DISABLED = "DISABLED";
+    private static final String NOT_RUNNING = "SELECT event_schema AS es, event_name AS en, definer AS d, status AS s,"
+            + " CONCAT('" + PREFIX + "', SHA2(CONCAT(HEX(event_schema), '.', HEX(event_name)), 256)) AS k"
+            + " FROM information_schema.events WHERE status <> 'ENABLED'";
+
+    /** Writes down what has changed, and returns when a majority has it. Does nothing unless events run here. */
+    synchronized void record(AdminSession session) {
+        if (!session.value("SELECT @@GLOBAL.event_scheduler").equals("ON")) {
+            return; // the states are those that the applier left
+        }
+        Map<String, String> stale = recorded(session);
+        states(session.rows(NOT_RUNNING)).forEach((key, status) -> {
+            if (!status.equals(stale.remove(key))) {
+                session.execute("REPLACE INTO " + GlobalVariables.TABLE + " (name, value, changed) VALUES ("
+                        + Quoting.string(key) + ", " + Quoting.string(status) + ", 0)");
+            }
+        });
+        for (String key : stale.keySet()) {
+            session.execute("DELETE FROM " + GlobalVariables.TABLE + " WHERE name = " + Quoting.string(key));
+        }
+    }
+
+    /**
+     * Gives events the states that they had on the last leader.
+     *
+     * @param session writes nothing to the binlog
+     */
+    static void restore(AdminSession session) {
+        restore(session, () -> recorded(session));
+    }
+
+    /** Returns the rows that a leader would record for the present states of events. */
+    public static Map<String, String> present(AdminSession session) {
+        return states(session.rows(NOT_RUNNING));
+    }
+
+    /** Gives the events that an applier has disabled their states from {@code rows}, which is asked only if needed. */
+    public static void restore(AdminSession session, Supplier<Map<String, String>> rows) {
+        List<Map<String, @Nullable String>> events = session.rows(NOT_RUNNING + " AND status <> '" + DISABLED + "'");
+        Map<String, String> recorded = events.isEmpty() ? Map.of() : rows.get();
+        for (Map<String, @Nullable String> event : events) {
+            String status = recorded.get(AdminSession.text(event, "k"));
+            if (status == null) {
+                alter(session, event, "ENABLE");
+            } else if (status.equals(DISABLED)) {
+                alter(session, event, "DISABLE");
+            }
+        }
+    }
+
+    /** The definer is named because {@code ALTER EVENT} makes whoever runs it the definer. */
+    private static void alter(AdminSession session, Map<String, @Nullable String> event, String change) {
+        String name = name(event);
+        try {
+            session.executeRaw("ALTER DEFINER=" + Quoting.account(AdminSession.text(event, "d")) + " EVENT " + name
+                    + " " + change);
+        } catch (SQLException e) { // an event alone must not keep the cluster from writing
+            log.warn("cannot {} event {}: error {} {}", change, name, e.getErrorCode(), e.getMessage());
+        }
+    }
+
+    /** Quoted names of the events that run on the leader, though this engine has them disabled as a replica. */
+    public static Set<String> enabledOnLeader(AdminSession session) {
+        Map<String, String> recorded = recorded(session);
+        return session.rows(NOT_RUNNING + " AND status <> '" + DISABLED + "'").stream()
+                .filter(event -> !recorded.containsKey(AdminSession.text(event, "k")))
+                .map(EventStates::name)
+                .collect(Collectors.toSet());
+    }
+
+    private static String name(Map<String, @Nullable String> event) {
+        return Quoting.name(AdminSession.text(event, "es")) + "." + Quoting.name(AdminSession.text(event, "en"));
+    }
+
+    private static Map<String, String> recorded(AdminSession session) {
+        return states(session.rows(
+                "SELECT name AS k, value AS s FROM " + GlobalVariables.TABLE + " WHERE name LIKE '" + PREFIX + "%'"));
+    }
+
+    private static Map<String, String> states(List<Map<String, @Nullable String>> rows) {
+        Map<String, String> states = new HashMap<>();
+        rows.forEach(row -> states.put(AdminSession.text(row, "k"), AdminSession.text(row, "s")));
+        return states;
+    }
+}

@@ -1,0 +1,127 @@
+package io.shareddb.engine.mysql.admin;
+
+import io.shareddb.engine.EngineException;
+import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads {@code SHOW CREATE}, in which MariaDB leaves binary strings raw. Stateless. */
+public final class ShownDefinition {
+    private static final Pattern QUOTED = Pattern.compile("`[^`]*+`|'((?:[^'\\\\]++|''|\\\\.)*+)'", Pattern.DOTALL);
+    private static final Pattern ESCAPE = Pattern.compile("['\\\\](.)", Pattern.DOTALL);
+    private static final Pattern CHOICE =
+            Pattern.compile("(?md)^  ((?:`[^`]*+`)++) (enum|set)\\(((?:'(?:[^'\\\\]++|\\\\.)*+',?+)++)\\)");
+    private static final String TABLE = "TABLE ";
+    private static final char UNDECODABLE = 0xfffd;
+
+    private ShownDefinition() {}
+
+    /**
+     * The definition of a table or view, with hexadecimal literals for strings that are not UTF-8.
+     *
+     * @param object such as {@code TABLE `a`.`b`}
+     */
+    public static String of(AdminSession session, String object) {
+        String definition = read(session, object);
+        return object.startsWith(TABLE) && definition.contains("?")
+                ? CHOICE.matcher(definition)
+                        .replaceAll(column -> Matcher.quoteReplacement(
+                                withExactLabels(session, object.substring(TABLE.length()), column)))
+                : definition;
+    }
+
+    /** MariaDB shows each byte of a binary label that is not valid {@code utf8mb3} as a question mark. */
+    private static String withExactLabels(AdminSession session, String table, MatchResult column) {
+        if (!column.group(3).contains("?") || !session.value("SELECT VERSION()").contains("MariaDB")) {
+            return column.group();
+        }
+        List<String> labels = new ArrayList<>();
+        for (MatchResult label : QUOTED.matcher(column.group(3)).results().toList()) {
+            String number =
+                    Long.toUnsignedString(column.group(2).equals("set") ? 1L << labels.size() : labels.size() + 1);
+            labels.add(
+                    label.group().contains("?")
+                            ? binaryLabel(session, table + "." + column.group(1), number)
+                                    .orElse(label.group())
+                            : label.group());
+        }
+        return "  " + column.group(1) + " " + column.group(2) + "(" + String.join(",", labels) + ")";
+    }
+
+    /** Reads a label through a variable of the column's type. Returns a hexadecimal literal, or empty for a text. */
+    private static Optional<String> binaryLabel(AdminSession session, String column, String number) {
+        session.execute("BEGIN NOT ATOMIC DECLARE v TYPE OF " + column + " DEFAULT " + number
+                + "; SET @shareddb_label = IF(CHARSET(v) = 'binary', HEX(v), ''); END");
+        String hex = session.value("SELECT @shareddb_label");
+        return hex.isEmpty() ? Optional.empty() : Optional.of("X'" + hex + "'");
+    }
+
+    private static String read(AdminSession session, String object) {
+        try (Statement statement = session.connection().createStatement();
+                ResultSet shown = statement.executeQuery("SHOW CREATE " + object)) {
+            String text = shown.next() ? shown.getString(2) : "";
+            if (text.indexOf(UNDECODABLE) < 0) {
+                return text;
+            }
+            String bytes = new String(shown.getBytes(2), StandardCharsets.ISO_8859_1);
+            String introducer = object.startsWith("VIEW ") ? introducerOf(shown.getString("collation_connection")) : "";
+            return utf8(QUOTED.matcher(bytes)
+                    .replaceAll(quoted -> isUtf8(quoted.group())
+                            ? Matcher.quoteReplacement(quoted.group())
+                            : (hasIntroducer(bytes, quoted.start()) ? "" : introducer) + hexadecimal(quoted.group(1))));
+        } catch (SQLException e) {
+            throw new EngineException("cannot read the definition of " + object + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the row of {@code SHOW CREATE}. The engine converts the text from its author's character set. */
+    public static Optional<Map<String, @Nullable String>> row(AdminSession session, String object) {
+        session.execute("SET character_set_results=utf8mb4");
+        try {
+            return session.row("SHOW CREATE " + object);
+        } finally {
+            session.execute("SET character_set_results=NULL");
+        }
+    }
+
+    /** A view's literals are in the character set of its author's connection. Plain hexadecimal would be binary. */
+    private static String introducerOf(String collation) {
+        return collation.startsWith("utf8") ? "" : "_" + collation.replaceFirst("_.*", "");
+    }
+
+    /**
+     * The engine puts a space or a symbol before a literal, unless an introducer such as {@code _latin1} precedes it.
+     */
+    private static boolean hasIntroducer(String definition, int literal) {
+        return Character.isLetterOrDigit(definition.charAt(literal - 1));
+    }
+
+    private static String utf8(String bytes) {
+        return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+
+    private static boolean isUtf8(String bytes) {
+        return new String(utf8(bytes).getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1).equals(bytes);
+    }
+
+    private static String hexadecimal(String escaped) {
+        String bytes = ESCAPE.matcher(escaped).replaceAll(escape -> switch (escape.group(1)) {
+            case "0" -> "\0";
+            case "n" -> "\n";
+            case "r" -> "\r";
+            case "Z" -> "\032";
+            default -> "$1";
+        });
+        return " X'" + HexFormat.of().formatHex(bytes.getBytes(StandardCharsets.ISO_8859_1)) + "'";
+    }
+}

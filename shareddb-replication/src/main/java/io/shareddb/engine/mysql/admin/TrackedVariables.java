@@ -1,0 +1,36 @@
+package io.shareddb.engine.mysql.admin;
+
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A value of {@code session_track_system_variables}. Immutable.
+ *
+ * @param names in lower case
+ */
+public record TrackedVariables(List<String> names) {
+    private static final String ALL = "*";
+
+    public TrackedVariables {
+        names = List.copyOf(names);
+    }
+
+    public static TrackedVariables of(String... names) {
+        return new TrackedVariables(List.of(names));
+    }
+
+    /**
+     * These and {@code more}, as the engine takes them; {@code *} stands for all. Of two names of one variable, such as
+     * {@code transaction_isolation} and {@code tx_isolation}, the engine reports the first: that is the client's.
+     */
+    public String with(Collection<String> more) {
+        if (more.contains(ALL)) {
+            return ALL;
+        }
+        Set<String> all = new LinkedHashSet<>(more);
+        all.addAll(names);
+        return String.join(",", all);
+    }
+}

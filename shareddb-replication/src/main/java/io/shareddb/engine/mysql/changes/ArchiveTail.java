@@ -1,0 +1,63 @@
+package io.shareddb.engine.mysql.changes;
+
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
+import java.io.Flushable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the history for a reader. One thread, which must never be interrupted. */
+public final class ArchiveTail implements AutoCloseable {
+    private static final Duration WAIT = Duration.ofMillis(200);
+
+    private final TransactionCursor cursor;
+
+    public ArchiveTail(TransactionArchive archive, long fromSeq) {
+        this.cursor = archive.read(fromSeq);
+    }
+
+    /**
+     * Waits until this node has transaction {@code seq}, which a reader may know from another node. It polls: a
+     * waiter for a number that never comes would stay in the archive.
+     *
+     * @return false if it has not in time
+     */
+    public static boolean await(TransactionArchive archive, long seq, Duration limit) throws InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (archive.committed().seq() < seq) {
+            if (System.nanoTime() - deadline >= 0) {
+                return false;
+            }
+            TimeUnit.MILLISECONDS.sleep(20);
+        }
+        return true;
+    }
+
+    /**
+     * The next transaction; null if none came for a moment.
+     *
+     * @param output flushed before waiting
+     * @throws IOException if the log was closed
+     */
+    public @Nullable TransactionRecord next(Flushable output) throws IOException, InterruptedException {
+        TransactionRecord next = cursor.next(Duration.ZERO);
+        if (next != null) {
+            return next;
+        }
+        output.flush();
+        long begin = System.nanoTime();
+        next = cursor.next(WAIT);
+        if (next == null && System.nanoTime() - begin < WAIT.toNanos() / 2) {
+            throw new IOException("the Raft log was closed");
+        }
+        return next;
+    }
+
+    @Override
+    public void close() {
+        cursor.close();
+    }
+}

@@ -1,0 +1,67 @@
+package io.shareddb.engine.mysql.changes;
+
+import io.shareddb.engine.mysql.sql.LoggedSql;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The tables whose changes a reader wants. Those of system databases never match. Immutable. */
+public final class TableFilter {
+    private static final String ANY = "*";
+
+    private record Name(String database, String table) {}
+
+    private final List<Name> names;
+
+    private TableFilter(List<Name> names) {
+        this.names = names;
+    }
+
+    /**
+     * Reads {@code shop.orders,crm.*}; empty text stands for all tables.
+     *
+     * @throws IllegalArgumentException if a name has another form, or is in a system database
+     */
+    public static TableFilter parse(String text) {
+        return new TableFilter(
+                text.isEmpty()
+                        ? List.of()
+                        : Arrays.stream(text.split(",", -1))
+                                .map(TableFilter::name)
+                                .toList());
+    }
+
+    private static Name name(String text) {
+        String[] parts = text.strip().split("\\.", 2);
+        if (parts.length < 2
+                || parts[0].isEmpty()
+                || parts[1].isEmpty()
+                || parts[0].contains(ANY)
+                || (parts[1].contains(ANY) && !parts[1].equals(ANY))) {
+            throw new IllegalArgumentException("tables: " + text + " (expected: database.table or database.*)");
+        }
+        if (LoggedSql.isSystem(parts[0])) {
+            throw new IllegalArgumentException("tables: " + text + " (expected: no system database)");
+        }
+        return new Name(parts[0], parts[1]);
+    }
+
+    boolean matches(TableMapEvent table) {
+        return !LoggedSql.isSystem(table.database())
+                && any(name -> name.database().equals(table.database())
+                        && (name.table().equals(ANY) || name.table().equals(table.table())));
+    }
+
+    /** Whether it may concern one of the tables: a statement too many does less harm than one that is missing. */
+    boolean matches(LoggedSql statement) {
+        return any(name -> (name.database().equals(statement.database()) || statement.mentions(name.database()))
+                && (name.table().equals(ANY)
+                        || statement.subject() == LoggedSql.Subject.DATABASE
+                        || statement.mentions(name.table())));
+    }
+
+    private boolean any(Predicate<Name> matches) {
+        return names.isEmpty() || names.stream().anyMatch(matches);
+    }
+}

@@ -1,0 +1,26 @@
+package io.shareddb.engine.mysql.check;
+
+import java.util.Set;
+
+/**
+ * A part of a table: the rows for which the hash of the key begins with one of some prefixes. In a table without a
+ * primary key, the whole row is the key.
+ *
+ * @param bits length of each prefix, 0 to 64
+ */
+public record Buckets(int bits, Set<Long> prefixes) {
+    /** The whole table. */
+    public static final Buckets ALL = new Buckets(0, Set.of(0L));
+
+    public Buckets {
+        prefixes = Set.copyOf(prefixes);
+    }
+
+    static long prefix(long hash, int bits) {
+        return bits == 0 ? 0 : hash >>> (Long.SIZE - bits);
+    }
+
+    boolean contains(long hash) {
+        return prefixes.contains(prefix(hash, bits));
+    }
+}

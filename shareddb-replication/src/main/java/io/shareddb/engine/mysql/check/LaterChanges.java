@@ -1,0 +1,74 @@
+package io.shareddb.engine.mysql.check;
+
+import io.shareddb.engine.mysql.history.TransactionDecoder;
+import io.shareddb.engine.mysql.history.TransactionOverview;
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Finds changes that a consistent read does not hide: those of definitions, and of tables without transactions. Engines
+ * may differ by them without any fault. Stateless.
+ */
+public final class LaterChanges {
+    private static final long OVERVIEW_BYTES = 1 << 20;
+    private static final int POSSIBLY_SHORTENED = 5000;
+
+    /** Statements that can change a table without naming it. */
+    private static final Pattern INDIRECT = Pattern.compile("\\b(database|schema|trigger|rename)\\b");
+
+    private static final Pattern HARMLESS = Pattern.compile("(savepoint|rollback|xa)\\b");
+
+    private LaterChanges() {}
+
+    /**
+     * Those of {@code objects} that may have been changed in this way after {@code seq}. Reads the log.
+     *
+     * @param nonTransactional those of them for which changes of rows count too
+     */
+    public static List<DatabaseObject> among(
+            List<DatabaseObject> objects, List<DatabaseObject> nonTransactional, TransactionArchive archive, long seq)
+            throws InterruptedException {
+        Set<DatabaseObject> changed = new HashSet<>();
+        long end = archive.committed().seq();
+        try (TransactionCursor cursor = archive.read(seq + 1)) {
+            for (long read = seq; read < end && changed.size() < objects.size(); read++) {
+                TransactionRecord next = cursor.next(Duration.ofSeconds(5));
+                if (next == null) {
+                    return objects;
+                }
+                TransactionOverview overview = TransactionDecoder.overview(next, OVERVIEW_BYTES);
+                nonTransactional.stream()
+                        .filter(table -> mayWrite(overview, table))
+                        .forEach(changed::add);
+                for (TransactionOverview.LoggedStatement statement : overview.statements()) {
+                    String text = statement.text().toLowerCase(Locale.ROOT);
+                    objects.stream().filter(object -> mayDefine(text, object)).forEach(changed::add);
+                }
+            }
+        }
+        return List.copyOf(changed);
+    }
+
+    private static boolean mayWrite(TransactionOverview overview, DatabaseObject table) {
+        return !overview.complete()
+                || overview.tables().stream().anyMatch(counts -> counts.name().equals(table.qualifiedName()));
+    }
+
+    private static boolean mayDefine(String statement, DatabaseObject object) {
+        if (HARMLESS.matcher(statement).lookingAt()) {
+            return false;
+        }
+        return !object.kind().equals("table")
+                || !object.name().matches("\\w+") // it may be spelled in another way
+                || statement.length() > POSSIBLY_SHORTENED
+                || statement.contains(object.name().toLowerCase(Locale.ROOT))
+                || INDIRECT.matcher(statement).find();
+    }
+}

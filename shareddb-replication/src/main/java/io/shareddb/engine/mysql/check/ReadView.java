@@ -1,0 +1,215 @@
+package io.shareddb.engine.mysql.check;
+
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.SqlEngine;
+import io.shareddb.engine.mysql.check.Fingerprint.Checksum;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.client.RowSink;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.relay.RelayGate;
+import io.shareddb.log.archive.TransactionArchive;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One consistent read of an engine. Blocks. One thread, except for {@link #yieldToWaiters} and {@link #close}. It reads
+ * the log, so that thread must never be interrupted: close the view to stop it.
+ */
+public final class ReadView implements AutoCloseable {
+    /** How long a follower's engine is held at most when the leader stays away. */
+    public static final Duration LEASE = Duration.ofSeconds(3);
+
+    private static final Duration CATCH_UP = Duration.ofSeconds(60);
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration YIELD_AFTER = Duration.ofSeconds(1);
+    private static final int QUERY_INTERRUPTED = 1317;
+
+    /** Other storage engines keep their rows elsewhere, or lose them at a restart. */
+    private static final Set<String> STORED = Set.of("innodb", "myisam", "aria", "csv", "archive");
+
+    private final SqlEngine engine;
+    private final EngineAccess access;
+    private final BulkConnection reader; // reads InnoDB alone, which savepoints require
+    private final BulkConnection side;
+    private final ObjectCatalog catalog;
+    private @Nullable Reading reading; // guarded by this, so that no KILL meets the next statement
+
+    private record Reading(String connectionId, long sinceNanos) {}
+
+    /** Connects; the read does not begin yet. */
+    public ReadView(MySqlFlavor family, EngineAccess access) throws IOException {
+        this.access = access;
+        engine = (SqlEngine) family.administer(access);
+        reader = engine.connectReader();
+        try {
+            side = engine.connectReader();
+        } catch (IOException | RuntimeException e) {
+            reader.close();
+            throw e;
+        }
+        catalog = new ObjectCatalog(side);
+    }
+
+    /** Undoes what clients may have set globally. Returns the engine's series, for example {@code 11.4}. */
+    public String prepare() throws IOException {
+        for (BulkConnection connection : List.of(reader, side)) {
+            connection.execute("SET SESSION autocommit=1, lock_wait_timeout=5, wait_timeout=86400, sql_big_selects=1,"
+                    + " sql_select_limit=18446744073709551615");
+        }
+        return value(side, "SELECT SUBSTRING_INDEX(VERSION(), '.', 2)");
+    }
+
+    /** Begins on the leader, at {@code minSeq} or later. Returns the sequence number that the read sees. */
+    public long beginOnLeader(TransactionArchive archive, long minSeq) throws IOException, InterruptedException {
+        long began = System.nanoTime();
+        do {
+            Optional<Long> seq = engine.beginRead(
+                            reader, () -> archive.committed().position())
+                    .map(archive::resolve)
+                    .filter(place -> !place.diverged() && place.nextSeq() > minSeq)
+                    .map(place -> place.nextSeq() - 1);
+            if (seq.isPresent()) {
+                return seq.get();
+            }
+            TimeUnit.MILLISECONDS.sleep(1);
+        } while (System.nanoTime() - began < LEASE.toNanos());
+        throw new EngineException("cannot start a read at a known sequence number within " + LEASE.toSeconds() + " s");
+    }
+
+    /** Begins on a follower at exactly {@code seq}, and opens {@code gate}, which was held before it. */
+    public void beginOnFollower(TransactionArchive archive, RelayGate gate, long seq)
+            throws IOException, InterruptedException {
+        long began = System.nanoTime();
+        try {
+            do {
+                advance(gate, seq);
+                if (System.nanoTime() - began > CATCH_UP.toNanos()) {
+                    throw new EngineException(
+                            "the engine did not reach seq " + seq + " in " + CATCH_UP.toSeconds() + " s");
+                }
+                TimeUnit.MILLISECONDS.sleep(1);
+            } while (archive.committed().seq() < seq || !engine.awaitApplied(archive.positionAt(seq), POLL));
+            reader.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+            advance(gate, seq); // proves that nothing later has passed
+        } finally {
+            gate.open();
+        }
+    }
+
+    private static void advance(RelayGate gate, long seq) {
+        if (!gate.advance(seq, LEASE)) {
+            throw new EngineException("the engine could not be paused at seq " + seq);
+        }
+    }
+
+    /** Accounts are left out on an engine that somebody else runs, which may have accounts of its own. */
+    public List<DatabaseObject> objects() throws IOException {
+        return catalog.list(access.managed());
+    }
+
+    /** Reads {@code object}. An error of the engine becomes part of the result. */
+    public Fingerprint fingerprint(DatabaseObject object, boolean withRows) throws IOException {
+        try {
+            String definition = catalog.definition(object);
+            if (!withRows) {
+                return new Fingerprint(definition, Checksum.EMPTY, true, "");
+            }
+            String storage = catalog.storageEngine(object);
+            Checksum content = STORED.contains(storage)
+                    ? checksums(object, Buckets.ALL, 0).getOrDefault(0L, Checksum.EMPTY)
+                    : Checksum.EMPTY;
+            return new Fingerprint(definition, content, storage.equals("innodb"), "");
+        } catch (EngineException e) {
+            if (!(e.getCause() instanceof SQLException cause)) {
+                throw e;
+            }
+            String error = cause.getErrorCode() == QUERY_INTERRUPTED
+                    ? "the read was aborted because it blocked a statement that needed the table"
+                    : "error " + cause.getErrorCode() + ": " + cause.getMessage();
+            return new Fingerprint("", Checksum.EMPTY, false, error);
+        }
+    }
+
+    /** The checksums of {@code part}, divided into buckets with prefixes of {@code bits}. Reads the whole table. */
+    public Map<Long, Checksum> checksums(DatabaseObject table, Buckets part, int bits) throws IOException {
+        ObjectCatalog.Scan scan = catalog.scan(table);
+        Map<Long, Checksum> sums = new HashMap<>();
+        read(table, scan, new RowHasher(scan.keyColumns(), (keyHash, rowHash) -> {
+            if (part.contains(keyHash)) {
+                sums.merge(Buckets.prefix(keyHash, bits), new Checksum(1, rowHash), Checksum::plus);
+            }
+        }));
+        return sums;
+    }
+
+    /** The rows of {@code part}, which must be few, by the hash of their key. Reads the whole table. */
+    public Map<Long, RowSample> samples(DatabaseObject table, Buckets part) throws IOException {
+        ObjectCatalog.Scan scan = catalog.scan(table);
+        RowSampler sampler = new RowSampler(scan, part);
+        read(table, scan, sampler);
+        return sampler.samples();
+    }
+
+    private void read(DatabaseObject table, ObjectCatalog.Scan scan, RowSink sink) throws IOException {
+        BulkConnection connection = catalog.storageEngine(table).equals("innodb") ? reader : side;
+        reader.execute("SAVEPOINT before_table");
+        setReading(new Reading(value(connection, "SELECT CONNECTION_ID()"), System.nanoTime()));
+        try {
+            connection.read(scan.sql(), sink);
+        } finally {
+            setReading(null);
+            releaseTable();
+        }
+    }
+
+    private void releaseTable() throws IOException {
+        try {
+            reader.execute("ROLLBACK TO SAVEPOINT before_table");
+        } catch (EngineException e) {
+            close();
+            throw new IOException("the engine ended the consistent read", e);
+        }
+    }
+
+    private synchronized void setReading(@Nullable Reading now) {
+        reading = now;
+    }
+
+    /**
+     * Aborts a long read of a table if any statement waits for a table. A schema change would wait for the read, and
+     * all clients of the table would wait behind it.
+     */
+    public synchronized void yieldToWaiters() {
+        Reading now = reading;
+        if (now == null || System.nanoTime() - now.sinceNanos() < YIELD_AFTER.toNanos()) {
+            return;
+        }
+        try (AdminSession session = AdminSession.open(access.administration(), LEASE)) {
+            if (session.row("SELECT 1 FROM information_schema.processlist WHERE state LIKE 'Waiting for table%'")
+                    .isPresent()) {
+                session.execute("KILL QUERY " + now.connectionId());
+                reading = null;
+            }
+        }
+    }
+
+    private static String value(BulkConnection connection, String sql) throws IOException {
+        return String.valueOf(connection.rows(sql).get(0).get(0));
+    }
+
+    @Override
+    public void close() {
+        reader.close();
+        side.close();
+    }
+}

@@ -1,0 +1,63 @@
+package io.shareddb.engine.mysql.check;
+
+import io.shareddb.engine.mysql.client.RowSink;
+import io.shareddb.protocol.auth.Digests;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+
+/** Hashes rows as they stream by. It needs the same memory for rows of any size. One thread. */
+final class RowHasher implements RowSink {
+    private static final long NULL_LENGTH = -1;
+
+    private final int keyColumns;
+    private final Listener listener;
+    private final MessageDigest digest = Digests.newSha256();
+    private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
+    private int column;
+    private long keyHash;
+
+    /** Hears of each row at its end. */
+    interface Listener {
+        void row(long keyHash, long rowHash);
+    }
+
+    /** @param keyColumns how many of the first columns make up the key */
+    RowHasher(int keyColumns, Listener listener) {
+        this.keyColumns = keyColumns;
+        this.listener = listener;
+    }
+
+    @Override
+    public void nullValue() {
+        value(NULL_LENGTH);
+    }
+
+    @Override
+    public void value(long length) {
+        if (column++ == keyColumns) {
+            keyHash = finish();
+            update(keyHash);
+        }
+        update(length);
+    }
+
+    @Override
+    public void bytes(byte[] buffer, int offset, int length) {
+        digest.update(buffer, offset, length);
+    }
+
+    @Override
+    public void endRow() {
+        long rowHash = finish();
+        listener.row(column > keyColumns ? keyHash : rowHash, rowHash);
+        column = 0;
+    }
+
+    private void update(long value) {
+        digest.update(number.clear().putLong(value).flip());
+    }
+
+    private long finish() {
+        return ByteBuffer.wrap(digest.digest()).getLong();
+    }
+}

@@ -1,0 +1,112 @@
+package io.shareddb.engine.mysql.check;
+
+import io.shareddb.engine.mysql.client.RowSink;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps some of the rows that stream by, shortened. One thread. */
+final class RowSampler implements RowSink {
+    private static final int SHOWN_BYTES = 64;
+    private static final Pattern NOT_TEXT = Pattern.compile("[\\x00-\\x08\\x0e-\\x1f\\x{fffd}]");
+
+    private final ObjectCatalog.Scan scan;
+    private final RowHasher hasher;
+    private final List<Cell> cells;
+    private final Map<Long, RowSample> samples = new HashMap<>();
+    private int column = -1;
+
+    RowSampler(ObjectCatalog.Scan scan, Buckets wanted) {
+        this.scan = scan;
+        this.cells = Stream.generate(Cell::new).limit(scan.columns().size()).toList();
+        this.hasher = new RowHasher(scan.keyColumns(), (keyHash, rowHash) -> {
+            if (wanted.contains(keyHash)) {
+                samples.computeIfAbsent(
+                        keyHash,
+                        unused -> new RowSample(values(0, scan.keyColumns()), values(scan.keyColumns(), cells.size())));
+            }
+        });
+    }
+
+    /** By the hash of their key. */
+    Map<Long, RowSample> samples() {
+        return samples;
+    }
+
+    private Map<String, @Nullable String> values(int from, int to) {
+        Map<String, @Nullable String> values = new LinkedHashMap<>();
+        for (int i = from; i < to; i++) {
+            values.put(scan.columns().get(i), cells.get(i).text());
+        }
+        return values;
+    }
+
+    @Override
+    public void nullValue() {
+        hasher.nullValue();
+        cells.get(++column).begin(-1);
+    }
+
+    @Override
+    public void value(long length) {
+        hasher.value(length);
+        cells.get(++column).begin(length);
+    }
+
+    @Override
+    public void bytes(byte[] buffer, int offset, int length) {
+        hasher.bytes(buffer, offset, length);
+        cells.get(column).append(buffer, offset, length);
+    }
+
+    @Override
+    public void endRow() {
+        hasher.endRow();
+        column = -1;
+    }
+
+    /** The beginning of a value, and a checksum that shows differences behind it. */
+    private static final class Cell {
+        private final byte[] head = new byte[SHOWN_BYTES];
+        private final CRC32 checksum = new CRC32();
+        private int kept;
+        private long length; // negative for NULL
+
+        void begin(long bytes) {
+            length = bytes;
+            kept = 0;
+            checksum.reset();
+        }
+
+        void append(byte[] buffer, int offset, int bytes) {
+            int taken = Math.min(bytes, head.length - kept);
+            System.arraycopy(buffer, offset, head, kept, taken);
+            kept += taken;
+            checksum.update(buffer, offset, bytes);
+        }
+
+        @Nullable
+        String text() {
+            if (length < 0) {
+                return null;
+            }
+            String text = new String(head, 0, kept, StandardCharsets.UTF_8);
+            if (length > kept) { // the last character may be cut
+                text = text.substring(0, text.offsetByCodePoints(text.length(), -1));
+            }
+            if (NOT_TEXT.matcher(text).find()) {
+                text = "0x" + HexFormat.of().formatHex(head, 0, kept);
+            }
+            return length == kept
+                    ? text
+                    : text + "… (" + length + " bytes, CRC " + Long.toHexString(checksum.getValue()) + ")";
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Checksums of what one engine holds at an exact sequence number. Start at {@link ReadView}. */
+@NullMarked
+package io.shareddb.engine.mysql.check;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,60 @@
+package io.shareddb.engine.mysql.dump;
+
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.Quoting;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+
+/**
+ * The name of an account.
+ *
+ * @param host empty for a role of MariaDB
+ */
+public record Account(String user, String host) {
+    private static final String NAME = "(?:`((?:[^`]|``){0,300})`|\"([^\"]*)\"|'([^']*)'|([\\w.$]+))";
+    private static final Pattern DEFINER =
+            Pattern.compile("(?i)\\bDEFINER\\s*=\\s*(?!CURRENT_)" + NAME + "(?:@" + NAME + ")?");
+    private static final int FORMS = 4;
+
+    /** All accounts and roles of an engine, roles first. */
+    public static List<Account> all(DataSource engine) {
+        try (AdminSession session = AdminSession.open(engine)) {
+            return session.rows("SELECT user AS u, host AS h FROM mysql.user ORDER BY h, u").stream()
+                    .map(row -> new Account(AdminSession.text(row, "u"), AdminSession.text(row, "h")))
+                    .toList();
+        }
+    }
+
+    /** The account that the {@code DEFINER} clause of a statement names. */
+    public static Optional<Account> definerOf(String sql) {
+        Matcher clause = DEFINER.matcher(sql);
+        return clause.find() ? Optional.of(new Account(name(clause, 1), name(clause, 1 + FORMS))) : Optional.empty();
+    }
+
+    private static String name(Matcher clause, int firstGroup) {
+        return IntStream.range(firstGroup, firstGroup + FORMS)
+                .mapToObj(clause::group)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse("")
+                .replace("``", "`");
+    }
+
+    /** Whether it belongs to the engine or to the operator. */
+    public boolean isInternal() {
+        return user.equals(EngineAccess.OPERATOR)
+                || user.startsWith("mysql.")
+                || user.equals("mariadb.sys")
+                || equals(new Account("PUBLIC", ""));
+    }
+
+    public String quoted() {
+        return Quoting.name(user) + (host.isEmpty() ? "" : "@" + Quoting.name(host));
+    }
+}

@@ -1,0 +1,16 @@
+package io.shareddb.engine.mysql.dump;
+
+import java.io.IOException;
+
+/** A dump is damaged, incomplete or wrong: another attempt with the same file cannot succeed. */
+public final class DumpException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    public DumpException(String message) {
+        super(message);
+    }
+
+    public DumpException(String message, Throwable cause) {
+        super(message, cause);
+    }
+}

@@ -1,0 +1,195 @@
+package io.shareddb.engine.mysql.dump;
+
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.CopyTarget;
+import io.shareddb.engine.mysql.admin.EventStates;
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.admin.SqlSnapshotSource;
+import io.shareddb.engine.mysql.admin.TableCopy;
+import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
+import io.shareddb.engine.snapshot.SnapshotFrame;
+import io.shareddb.log.position.EnginePosition;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.DoubleConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes all databases of an engine as SQL, at one exact position, while the engine goes on. Accounts are in comments
+ * at the end, so that loading a dump locks nobody out. Thread-safe: the source's readers take turns.
+ */
+public final class DumpWriter implements CopyTarget {
+    private static final Logger log = LoggerFactory.getLogger(DumpWriter.class);
+    private static final Set<Kind> BEFORE_ROWS = Set.of(Kind.DATABASE, Kind.SEQUENCE, Kind.TABLE);
+
+    private final EngineAccess engine;
+    private final Destination destination;
+    private final Workspace workspace;
+    private final DoubleConsumer percent;
+    private final List<TableChecksum> tables = new ArrayList<>();
+    private final List<SchemaObject> afterRows = new ArrayList<>();
+    private OutputStream out = OutputStream.nullOutputStream();
+    private long estimatedBytes;
+    private long writtenBytes;
+
+    /** Where a dump goes. */
+    @FunctionalInterface
+    public interface Destination {
+        /** An empty stream, which replaces the one before and stays the destination's. */
+        OutputStream begin() throws IOException;
+    }
+
+    /** What a dump holds. */
+    public record Result(EnginePosition position, List<TableChecksum> tables) {}
+
+    private DumpWriter(EngineAccess engine, Destination destination, Workspace workspace, DoubleConsumer percent) {
+        this.engine = engine;
+        this.destination = destination;
+        this.workspace = workspace;
+        this.percent = percent;
+    }
+
+    /** Blocks; {@code percent} hears an estimate from 0 to 100. */
+    public static Result dump(
+            EngineProcess engine, Destination destination, Workspace workspace, DoubleConsumer percent)
+            throws IOException {
+        if (!(engine.family().administer(engine.access()).snapshotSource() instanceof SqlSnapshotSource source)) {
+            throw new EngineException(engine.family().product() + " cannot be read as SQL");
+        }
+        DumpWriter writer = new DumpWriter(engine.access(), destination, workspace, percent);
+        EnginePosition position = source.copyTo(writer);
+        return new Result(position, List.copyOf(writer.tables));
+    }
+
+    @Override
+    public synchronized void header(SnapshotFrame.Header header) throws IOException {
+        out = destination.begin();
+        estimatedBytes = header.bytesEstimated();
+        comment("Shared DB dump of engine " + header.engineVersion() + " at position " + header.position());
+        statement("SET foreign_key_checks=0");
+        Schema schema = Schema.read(engine.administration(), database -> true);
+        Set<String> enabled;
+        try (AdminSession session = AdminSession.open(engine.administration())) {
+            enabled = EventStates.enabledOnLeader(session);
+        }
+        for (SchemaObject object : schema.objects()) {
+            if (BEFORE_ROWS.contains(object.kind())) {
+                define(object);
+            } else {
+                afterRows.add(object.hasUnknownState() ? object.withState(enabled.contains(object.quoted())) : object);
+            }
+        }
+        for (SchemaObject sequence : schema.objects(Kind.SEQUENCE)) {
+            statement(schema.value(sequence).sql());
+        }
+        statement(Row.SETTINGS);
+    }
+
+    /** A snapshot has some definitions as rows of system tables, so a dump reads its own. */
+    @Override
+    public void write(List<SnapshotFrame> frames) {}
+
+    @Override
+    public synchronized void rows(BulkConnection by, TableCopy copy) throws IOException {
+        TableName table = copy.table();
+        if (table.database().equals("mysql")) {
+            return;
+        }
+        statement("USE " + Quoting.name(table.database()));
+        TableChecksum written = StatementBatch.copy(by, copy, Quoting.name(table.name()), workspace, statement -> {
+            StatementBatch.Target.script(out).accept(statement);
+            writtenBytes += statement.size();
+            percent.accept(Math.min(99, 100.0 * writtenBytes / Math.max(1, estimatedBytes)));
+        });
+        tables.add(written.with(RowScan.engineDigest(by, copy)));
+    }
+
+    @Override
+    public synchronized void end() throws IOException {
+        for (TableChecksum table :
+                tables) { // not earlier, because the source restarts if a table has changed meanwhile
+            long counted = Objects.requireNonNull(table.engine()).rows();
+            if (counted != table.rows()) {
+                throw new EngineException("the dump has " + table.rows() + " rows of " + table.database() + "."
+                        + table.name() + " (expected: " + counted + ", the engine's count)");
+            }
+        }
+        for (SchemaObject object : afterRows) {
+            define(object);
+        }
+        for (String sql : accounts()) {
+            comment("account: " + sql + ";");
+        }
+        comment("Dump completed");
+    }
+
+    @Override
+    public synchronized void restart(String reason) {
+        tables.clear();
+        afterRows.clear();
+        writtenBytes = 0;
+    }
+
+    private void define(SchemaObject object) throws IOException {
+        statement("\n" + Schema.SETTINGS);
+        if (object.kind() == Kind.DATABASE) {
+            statement(object.sql().replaceFirst("DATABASE", "DATABASE IF NOT EXISTS"));
+            return;
+        }
+        statement("USE " + Quoting.name(object.database()));
+        if (!object.settings().equals(Schema.SETTINGS)) {
+            statement(object.settings());
+        }
+        String drop = "DROP " + object.kind().keyword() + " IF EXISTS " + Quoting.name(object.name());
+        String create = BEFORE_ROWS.contains(object.kind())
+                ? object.sql()
+                : "DELIMITER ;;\n" + object.sql() + "\n;;\nDELIMITER ";
+        out.write(ProgramCharsets.encode(object.settings(), drop + ";\n" + create + ";\n"));
+    }
+
+    private List<String> accounts() {
+        List<String> creations = new ArrayList<>();
+        List<String> grants = new ArrayList<>();
+        List<Account> accounts = Account.all(engine.administration()).stream()
+                .filter(account -> !account.isInternal())
+                .toList();
+        try (AdminSession session = AdminSession.open(engine.administration())) {
+            session.discardOnClose();
+            session.execute("SET sql_mode='' /*!80017 , print_identified_with_as_hex=1 */");
+            for (Account account : accounts) {
+                try {
+                    creations.add(
+                            account.host().isEmpty()
+                                    ? "CREATE ROLE IF NOT EXISTS " + account.quoted()
+                                    : session.value("SHOW CREATE USER " + account.quoted())
+                                            .replaceFirst("USER", "USER IF NOT EXISTS"));
+                    session.rows("SHOW GRANTS FOR " + account.quoted())
+                            .forEach(row -> row.values().forEach(grant -> grants.add(String.valueOf(grant))));
+                } catch (EngineException e) { // it was dropped a moment ago
+                    log.warn("the dump lacks an account: {}", e.getMessage());
+                }
+            }
+        }
+        creations.addAll(grants);
+        return creations;
+    }
+
+    private void statement(String sql) throws IOException {
+        out.write((sql + ";\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    private void comment(String text) throws IOException {
+        out.write(("-- " + text.replaceAll("\\p{Cntrl}", " ") + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,158 @@
+package io.shareddb.engine.mysql.dump;
+
+import io.shareddb.engine.mysql.admin.Columns;
+import io.shareddb.engine.mysql.client.RowSink;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** One row as the text that follows {@code VALUES}, for a session with the {@link #SETTINGS}. Reused; one thread. */
+public final class Row implements RowSink, AutoCloseable {
+    /** Under these, an engine gives and takes the bytes of values unchanged. */
+    public static final String SETTINGS = "SET NAMES binary, time_zone='+00:00', foreign_key_checks=0,"
+            + " sql_mode='NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'"
+            + " /*M!101100 , check_constraint_checks=0, system_versioning_insert_history=1 */";
+
+    private static final String SPECIAL = "\0\n\r\032'\\";
+    private static final String ESCAPED = "0nrZ'\\";
+    private static final byte[] ESCAPES = new byte[256];
+
+    static {
+        for (int i = 0; i < SPECIAL.length(); i++) {
+            ESCAPES[SPECIAL.charAt(i)] = (byte) ESCAPED.charAt(i);
+        }
+    }
+
+    private final Spool text;
+    private final Form[] forms;
+    private final long[] starts; // of each literal, and the end of the row
+    private int next;
+    private String suffix = "";
+
+    /** What stands around the bytes of a value. */
+    private enum Form {
+        NUMBER("", ""),
+        KEYWORD("", ""),
+        STRING("'", "'"),
+        JSON("CONVERT('", "' USING utf8mb4)");
+
+        private final String prefix;
+        private final String suffix;
+
+        Form(String prefix, String suffix) {
+            this.prefix = prefix;
+            this.suffix = suffix;
+        }
+
+        static Form of(String type) {
+            return switch (type) {
+                case "tinyint", "smallint", "mediumint", "int", "bigint", "decimal", "bit", "enum", "set" -> NUMBER;
+                case Columns.GENERATED -> KEYWORD;
+                case "json" -> JSON;
+                default -> STRING;
+            };
+        }
+    }
+
+    /** An empty row, which owns {@code text}. */
+    public Row(Columns columns, Spool text) {
+        this.text = text;
+        this.forms = columns.types().stream().map(Form::of).toArray(Form[]::new);
+        this.starts = new long[forms.length + 1];
+    }
+
+    /** Whether values of this data type are written as exact numbers. */
+    public static boolean isNumber(String type) {
+        return Form.of(type) == Form.NUMBER;
+    }
+
+    @Override
+    public void nullValue() throws IOException {
+        begin("NULL", "");
+    }
+
+    @Override
+    public void value(long length) throws IOException {
+        begin(forms[next].prefix, forms[next].suffix);
+    }
+
+    private void begin(String prefix, String nextSuffix) throws IOException {
+        if (next == 0) {
+            text.clear();
+        } else {
+            ascii(suffix);
+        }
+        text.write(next == 0 ? '(' : ',');
+        starts[next++] = text.size();
+        ascii(prefix);
+        suffix = nextSuffix;
+    }
+
+    private void ascii(String word) throws IOException {
+        for (int i = 0; i < word.length(); i++) {
+            text.write(word.charAt(i));
+        }
+    }
+
+    @Override
+    public void bytes(byte[] buffer, int offset, int length) throws IOException {
+        int from = offset;
+        for (int i = offset; i < offset + length; i++) {
+            byte escape = ESCAPES[buffer[i] & 0xff];
+            if (escape != 0) {
+                text.write(buffer, from, i - from);
+                text.write('\\');
+                text.write(escape);
+                from = i + 1;
+            }
+        }
+        text.write(buffer, from, offset + length - from);
+    }
+
+    @Override
+    public void endRow() throws IOException {
+        ascii(suffix);
+        text.write(')');
+        starts[next] = text.size();
+        next = 0;
+    }
+
+    /** All of it, with its parentheses. */
+    public Spool text() {
+        return text;
+    }
+
+    public boolean sameAs(Row other) throws IOException {
+        return text.sameAs(other.text);
+    }
+
+    /** The literal of a column whose values are short. */
+    public byte[] literal(int column) throws IOException {
+        return text.read(starts[column]).readNBytes((int) literalBytes(column));
+    }
+
+    private long literalBytes(int column) {
+        return starts[column + 1] - starts[column] - 1;
+    }
+
+    /** Up to {@code maxBytes} of a column's value; empty for NULL. */
+    public Optional<byte[]> column(int column, int maxBytes) throws IOException {
+        if (text.read(starts[column]).read() == 'N') {
+            return Optional.empty();
+        }
+        Form form = forms[column];
+        long length = literalBytes(column) - form.prefix.length() - form.suffix.length();
+        byte[] bytes =
+                text.read(starts[column] + form.prefix.length()).readNBytes((int) Math.min(length, 2L * maxBytes));
+        int count = 0;
+        for (int i = 0; i < bytes.length && count < maxBytes; i++) {
+            bytes[count++] = bytes[i] == '\\' ? (byte) SPECIAL.charAt(ESCAPED.indexOf(bytes[++i])) : bytes[i];
+        }
+        return Optional.of(Arrays.copyOf(bytes, count));
+    }
+
+    @Override
+    public void close() throws IOException {
+        text.close();
+    }
+}

@@ -1,0 +1,123 @@
+package io.shareddb.engine.mysql.dump;
+
+import io.shareddb.engine.mysql.admin.TableCopy;
+import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the rows of a table one by one, and sums them up. One thread. */
+public final class RowScan implements AutoCloseable {
+    private static final int REPORT_BYTES = 1 << 20;
+    private static final String LARGE_RESULTS = "SET net_write_timeout=86400, sort_buffer_size=67108864";
+
+    private final TableName table;
+    private final Workspace workspace;
+    private final BulkConnection.@Nullable Cursor cursor; // null if there is nothing to read
+    private final Row row;
+    private final CRC32 low = new CRC32();
+    private final CRC32C high = new CRC32C();
+    private final OutputStream hashed =
+            new CheckedOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), low), high);
+    private long rows;
+    private long sum;
+    private long bytes;
+    private long nextReport;
+
+    /** Sends the query. The connection was {@linkplain #prepare prepared}, and is busy until the last row is read. */
+    public RowScan(BulkConnection connection, TableCopy copy, Workspace workspace) throws IOException {
+        this.table = copy.table();
+        this.workspace = workspace;
+        this.cursor = copy.hasValues() ? connection.query(copy.query()) : null;
+        this.row = new Row(copy.columns(), workspace.spool());
+    }
+
+    /** Makes {@code connection} fit to read and write rows, or closes it. */
+    public static BulkConnection prepare(BulkConnection connection) throws IOException {
+        try {
+            connection.execute(Row.SETTINGS);
+            connection.execute(LARGE_RESULTS);
+            return connection;
+        } catch (IOException | RuntimeException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    /** Reads a whole table. */
+    public static TableChecksum checksum(BulkConnection connection, TableCopy copy, Workspace workspace)
+            throws IOException {
+        try (RowScan scan = new RowScan(connection, copy, workspace)) {
+            boolean more = true;
+            while (more) {
+                more = scan.next();
+            }
+            return scan.checksum();
+        }
+    }
+
+    /**
+     * Has the engine itself count and hash the rows that {@code connection} sees. No row passes through this process.
+     */
+    public static TableChecksum.EngineDigest engineDigest(BulkConnection connection, TableCopy copy)
+            throws IOException {
+        if (!copy.hasValues()) {
+            return new TableChecksum.EngineDigest(0, "0");
+        }
+        String values = copy.columns().expressions().stream()
+                .map(value -> "IFNULL(CRC32(" + value + "), -1)")
+                .collect(Collectors.joining(", "));
+        List<@Nullable String> row = connection
+                .rows("SELECT COUNT(*), IFNULL(SUM(CRC32(CONCAT_WS(',', " + values + "))), 0) FROM "
+                        + copy.table().quoted() + copy.rest() + " LIMIT 1")
+                .get(0);
+        return new TableChecksum.EngineDigest(Long.parseLong(String.valueOf(row.get(0))), String.valueOf(row.get(1)));
+    }
+
+    /** Of the rows so far. */
+    public TableChecksum checksum() {
+        return new TableChecksum(
+                table.database(), table.name(), rows, HexFormat.of().toHexDigits(sum), null);
+    }
+
+    /** Moves to the next row, or returns false at the end. */
+    public boolean next() throws IOException {
+        if (bytes >= nextReport) {
+            nextReport = bytes + REPORT_BYTES;
+            workspace.report("reading " + table.database() + "." + table.name());
+        }
+        if (cursor == null || !cursor.next(row)) {
+            return false;
+        }
+        low.reset();
+        high.reset();
+        row.text().writeTo(hashed);
+        sum += mix(high.getValue() << Integer.SIZE | low.getValue());
+        bytes += row.text().size();
+        rows++;
+        return true;
+    }
+
+    /** CRCs are linear: without this, two rows that swap a value could keep their sum. */
+    private static long mix(long hash) {
+        long product = hash * 0x9e3779b97f4a7c15L;
+        return (product ^ product >>> 29) * 0xbf58476d1ce4e5b9L;
+    }
+
+    /** Valid until {@link #next}. */
+    public Row row() {
+        return row;
+    }
+
+    @Override
+    public void close() throws IOException {
+        row.close();
+    }
+}

@@ -1,0 +1,274 @@
+package io.shareddb.engine.mysql.dump;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.Columns;
+import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.admin.ShownDefinition;
+import io.shareddb.engine.mysql.admin.TableCopy;
+import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
+import io.shareddb.engine.snapshot.TableSize;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** The definitions of an engine's databases, without the system's. Immutable once it is read. */
+public final class Schema {
+    /** For statements that depend on no settings of their own. */
+    public static final String SETTINGS = "SET NAMES utf8mb4, time_zone='+00:00', sql_mode='NO_ENGINE_SUBSTITUTION'";
+
+    /** Marks a view in a scratch engine that only stands in for a table of the cluster. A schema leaves it out. */
+    public static final String STAND_IN = "shareddb_stand_in";
+
+    /** A view refers to a column, table, database or function that is gone. */
+    private static final Set<Integer> INVALID_VIEW = Set.of(1049, 1054, 1146, 1305, 1356);
+
+    /** A copy of a table must not use the files of the original. */
+    private static final Pattern DIRECTORY = Pattern.compile(" (DATA|INDEX) DIRECTORY ?= ?'/[^']*'");
+
+    /** A restore holds three schemas at once. */
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+    private static final int OBJECT_BYTES = 500;
+
+    private long bytes;
+    private final Map<String, SchemaObject> objects = new LinkedHashMap<>();
+    private final Map<String, TableCopy> tables = new LinkedHashMap<>();
+    private final Map<String, SequenceValue> sequences = new HashMap<>();
+
+    /**
+     * Where a sequence stands.
+     *
+     * @param sql moves it there, unless it is further
+     * @param progress grows as the sequence is used
+     */
+    public record SequenceValue(String sql, BigInteger progress) {}
+
+    private Schema() {}
+
+    /** Reads the databases that {@code wanted} accepts; blocks. */
+    public static Schema read(DataSource engine, Predicate<String> wanted) {
+        try (AdminSession session = AdminSession.open(engine)) {
+            prepare(session);
+            Schema schema = new Schema();
+            Content.databases(session).stream()
+                    .filter(wanted)
+                    .forEach(database -> schema.add(show(session, Kind.DATABASE, database, "", "")));
+            schema.addTables(session, wanted);
+            schema.addPrograms(
+                    session,
+                    wanted,
+                    "SELECT routine_type k, routine_schema d, routine_name n, routine_name t"
+                            + " FROM information_schema.routines");
+            schema.addPrograms(
+                    session,
+                    wanted,
+                    "SELECT 'TRIGGER' k, trigger_schema d, trigger_name n, event_object_table t"
+                            + " FROM information_schema.triggers ORDER BY action_order, trigger_name");
+            schema.addPrograms(
+                    session,
+                    wanted,
+                    "SELECT 'EVENT' k, event_schema d, event_name n, event_name t FROM information_schema.events");
+            return schema;
+        }
+    }
+
+    private static void prepare(AdminSession session) {
+        session.discardOnClose();
+        session.execute("SET sql_mode='', time_zone='+00:00', sql_quote_show_create=1, lock_wait_timeout=30"
+                + " /*!80000 , information_schema_stats_expiry=0 */");
+    }
+
+    /** Whether some of its tables still have their definitions and triggers. Does not wait for table locks. */
+    public boolean isCurrent(DataSource engine, List<SchemaObject> someTables) {
+        try (AdminSession session = AdminSession.open(engine)) {
+            prepare(session);
+            return someTables.stream()
+                    .allMatch(table -> table.sameAs(
+                                    show(session, Kind.TABLE, rows(table).table()))
+                            && triggers(table).size()
+                                    == session.rows(
+                                                    "SELECT 1 FROM information_schema.triggers WHERE event_object_schema="
+                                                            + Quoting.string(table.database())
+                                                            + " AND event_object_table=" + Quoting.string(table.name()))
+                                            .size());
+        }
+    }
+
+    /** Of the table with this name, in the order in which they fire. */
+    public List<SchemaObject> triggers(SchemaObject table) {
+        return objects(Kind.TRIGGER).stream()
+                .filter(trigger -> trigger.database().equals(table.database())
+                        && trigger.table().equals(table.name()))
+                .toList();
+    }
+
+    /** All of them, in an order in which they can be created. */
+    public List<SchemaObject> objects() {
+        return objects.values().stream()
+                .sorted(Comparator.comparing(SchemaObject::kind))
+                .toList();
+    }
+
+    public List<SchemaObject> objects(Kind kind) {
+        return objects.values().stream().filter(object -> object.kind() == kind).toList();
+    }
+
+    /** What has the kind and name of {@code other} here. */
+    public Optional<SchemaObject> find(SchemaObject other) {
+        return Optional.ofNullable(objects.get(other.id()));
+    }
+
+    /** How the rows of one of its tables are read. */
+    public TableCopy rows(SchemaObject table) {
+        return Objects.requireNonNull(tables.get(table.id()));
+    }
+
+    /** Of one of its sequences. */
+    public SequenceValue value(SchemaObject sequence) {
+        return Objects.requireNonNull(sequences.get(sequence.id()));
+    }
+
+    private void add(SchemaObject object) {
+        reserve(object.sql().length() + OBJECT_BYTES);
+        objects.put(object.id(), object);
+    }
+
+    private void reserve(long more) {
+        bytes += more;
+        if (bytes > MAX_BYTES) {
+            throw new EngineException("the definitions take more than " + (MAX_BYTES >> 20)
+                    + " MB (expected: at most an eighth of the operator's heap)");
+        }
+    }
+
+    private void addTables(AdminSession session, Predicate<String> wanted) {
+        Map<String, TableSize> sizes = Content.sizes(session);
+        List<SchemaObject> views = new ArrayList<>();
+        for (TableName table : Content.tables(session)) {
+            if (!wanted.test(table.database())) {
+                continue;
+            }
+            switch (table.type()) {
+                case "VIEW" -> {
+                    SchemaObject view = view(session, table);
+                    reserve(view.sql().length());
+                    if (!view.sql().contains(STAND_IN)) {
+                        views.add(view);
+                    }
+                }
+                case "SEQUENCE" -> addSequence(session, show(session, Kind.SEQUENCE, table));
+                default -> {
+                    SchemaObject object = show(session, Kind.TABLE, table);
+                    add(object);
+                    tables.put(
+                            object.id(),
+                            new TableCopy(
+                                    table,
+                                    sizes.getOrDefault(table.quoted(), TableSize.UNKNOWN),
+                                    Columns.of(session, table),
+                                    table.versioned() ? " FOR SYSTEM_TIME ALL" : ""));
+                }
+            }
+        }
+        while (!views.isEmpty()) {
+            addView(views.get(0), views);
+        }
+    }
+
+    /** Adds the views that it uses first. The engine shows all names in full. */
+    private void addView(SchemaObject view, List<SchemaObject> left) {
+        if (left.remove(view)) {
+            left.stream()
+                    .filter(used -> view.sql().contains(used.quoted()))
+                    .toList()
+                    .forEach(used -> addView(used, left));
+            objects.put(view.id(), view);
+        }
+    }
+
+    private static SchemaObject view(AdminSession session, TableName view) {
+        try {
+            session.rows("SHOW COLUMNS FROM " + view.quoted());
+        } catch (EngineException e) {
+            if (INVALID_VIEW.contains(e.errorCode())) {
+                String standIn = "CREATE SQL SECURITY INVOKER VIEW " + view.quoted() + " AS SELECT 1 AS "
+                        + SchemaObject.INVALID_VIEW;
+                return new SchemaObject(Kind.VIEW, view.database(), view.name(), view.name(), SETTINGS, standIn);
+            }
+        }
+        return show(session, Kind.VIEW, view);
+    }
+
+    private void addSequence(AdminSession session, SchemaObject sequence) {
+        add(sequence);
+        Map<String, @Nullable String> state =
+                session.row("SELECT * FROM " + sequence.quoted()).orElseThrow();
+        BigInteger next = new BigInteger(AdminSession.text(state, "next_not_cached_value"));
+        sequences.put(
+                sequence.id(),
+                new SequenceValue(
+                        "DO SETVAL(" + sequence.quoted() + ", " + next + ", 0, "
+                                + AdminSession.text(state, "cycle_count") + ")",
+                        AdminSession.text(state, "increment").startsWith("-") ? next.negate() : next));
+    }
+
+    private void addPrograms(AdminSession session, Predicate<String> wanted, String query) {
+        List<String> databases = Content.databases(session);
+        for (Map<String, @Nullable String> row : session.rows(query)) {
+            String database = AdminSession.text(row, "d");
+            if (databases.contains(database) && wanted.test(database)) {
+                Kind kind = Kind.valueOf(AdminSession.text(row, "k").replace(' ', '_'));
+                add(show(session, kind, database, AdminSession.text(row, "n"), AdminSession.text(row, "t")));
+            }
+        }
+    }
+
+    private static SchemaObject show(AdminSession session, Kind kind, TableName table) {
+        return show(session, kind, table.database(), table.name(), table.name());
+    }
+
+    private static SchemaObject show(AdminSession session, Kind kind, String database, String name, String table) {
+        String id = new SchemaObject(kind, database, name, table, "", "").id();
+        Map<String, @Nullable String> shown =
+                kind == Kind.TABLE ? Map.of() : ShownDefinition.row(session, id).orElseThrow();
+        String sql =
+                switch (kind) {
+                    case TABLE ->
+                        DIRECTORY.matcher(ShownDefinition.of(session, id)).replaceAll("");
+                    case VIEW, SEQUENCE -> ShownDefinition.of(session, id);
+                    case TRIGGER -> AdminSession.text(shown, "sql original statement");
+                    default ->
+                        AdminSession.text(shown, "create " + kind.keyword().toLowerCase(Locale.ROOT));
+                };
+        return new SchemaObject(kind, database, name, table, settings(shown, id + sql), sql);
+    }
+
+    /** Keeps the author's character set if {@link ProgramCharsets} can write {@code text} in it. */
+    private static String settings(Map<String, @Nullable String> shown, String text) {
+        String charset = AdminSession.text(shown, "character_set_client");
+        if (charset.isEmpty()) {
+            return SETTINGS;
+        }
+        boolean same = ProgramCharsets.canEncode(charset, text);
+        String zone = AdminSession.text(shown, "time_zone");
+        return "SET character_set_client=" + Quoting.string(same ? charset : "utf8mb4")
+                + ", collation_connection=" + Quoting.string(AdminSession.text(shown, "collation_connection"))
+                + ", time_zone=" + Quoting.string(zone.isEmpty() ? "+00:00" : zone)
+                + ", sql_mode=" + Quoting.string(AdminSession.text(shown, "sql_mode"));
+    }
+}

@@ -1,0 +1,130 @@
+package io.shareddb.engine.mysql.dump;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** A buffer that moves to a temporary file what exceeds a megabyte. One thread. */
+public final class Spool extends OutputStream {
+    private static final int MAX_MEMORY = 1 << 20;
+
+    private final Path directory;
+    private byte[] tail = new byte[1024];
+    private int tailBytes;
+    private @Nullable RandomAccessFile file; // has what precedes the tail
+    private long fileBytes;
+
+    /** Creates an empty spool that overflows into a temporary file in {@code directory}. The caller closes it. */
+    public Spool(Path directory) {
+        this.directory = directory;
+    }
+
+    public long size() {
+        return fileBytes + tailBytes;
+    }
+
+    public void clear() {
+        fileBytes = 0;
+        tailBytes = 0;
+    }
+
+    /** Appends {@code text} as UTF-8. */
+    public void write(String text) throws IOException {
+        write(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void write(int octet) throws IOException {
+        if (tailBytes == tail.length) {
+            makeRoom();
+        }
+        tail[tailBytes++] = (byte) octet;
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        for (int done = 0; done < length; ) {
+            if (tailBytes == tail.length) {
+                makeRoom();
+            }
+            int some = Math.min(length - done, tail.length - tailBytes);
+            System.arraycopy(bytes, offset + done, tail, tailBytes, some);
+            tailBytes += some;
+            done += some;
+        }
+    }
+
+    private void makeRoom() throws IOException {
+        if (tail.length < MAX_MEMORY) {
+            tail = Arrays.copyOf(tail, tail.length * 2);
+            return;
+        }
+        if (file == null) {
+            Path path = Files.createTempFile(directory, "spool", "");
+            file = new RandomAccessFile(path.toFile(), "rw");
+            Files.delete(path); // so that no crash leaves it behind
+        }
+        file.seek(fileBytes);
+        file.write(tail, 0, tailBytes);
+        fileBytes += tailBytes;
+        tailBytes = 0;
+    }
+
+    public void writeTo(OutputStream out) throws IOException {
+        if (fileBytes == 0) {
+            out.write(tail, 0, tailBytes);
+        } else {
+            read(0).transferTo(out);
+        }
+    }
+
+    /** Its beginning, as UTF-8. */
+    public String head(int maxBytes) throws IOException {
+        return new String(read(0).readNBytes(maxBytes), StandardCharsets.UTF_8);
+    }
+
+    boolean sameAs(Spool other) throws IOException {
+        boolean same =
+                fileBytes == other.fileBytes && Arrays.equals(tail, 0, tailBytes, other.tail, 0, other.tailBytes);
+        for (long at = 0; same && at < fileBytes; at += MAX_MEMORY) {
+            same = Arrays.equals(read(at).readNBytes(MAX_MEMORY), other.read(at).readNBytes(MAX_MEMORY));
+        }
+        return same;
+    }
+
+    /** Its content from {@code offset} on; valid until the next change, and needs no closing. */
+    public InputStream read(long offset) {
+        return new BulkInputStream() {
+            private long at = offset;
+
+            @Override
+            protected int readSome(byte[] into, int from, int length) throws IOException {
+                if (at >= size()) {
+                    return -1;
+                }
+                int some = (int) Math.min(length, (at < fileBytes ? fileBytes : size()) - at);
+                if (file != null && at < fileBytes) {
+                    file.seek(at);
+                    file.readFully(into, from, some);
+                } else {
+                    System.arraycopy(tail, (int) (at - fileBytes), into, from, some);
+                }
+                at += some;
+                return some;
+            }
+        };
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (file != null) {
+            file.close();
+        }
+    }
+}

@@ -1,0 +1,254 @@
+package io.shareddb.engine.mysql.dump;
+
+import io.shareddb.engine.mysql.sql.ClientCharset;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.regex.Pattern;
+
+/**
+ * Splits a script into statements as the {@code mysql} program does. It knows quotes, comments, {@code DELIMITER} and
+ * {@code USE},
+ * and no other command of that program. One thread.
+ */
+public final class SqlScript {
+    private static final Pattern DUMP_BEGINS = Pattern.compile("-- (MySQL|MariaDB|Shared DB) dump");
+    private static final String DUMP_ENDS = "-- Dump completed";
+    private static final String DELIMITER = "DELIMITER";
+    private static final int MAX_LINE = 64;
+
+    /** No engine takes a longer statement. */
+    private static final long MAX_STATEMENT_BYTES = 1 << 30;
+
+    private final InputStream in;
+    private final byte[] buffer = new byte[64 << 10];
+    private int at;
+    private int end;
+    private String delimiter = ";";
+    private boolean backslashEscapes = true;
+    private ClientCharset charset = ClientCharset.PLAIN;
+    private boolean awaitsLastLine;
+    private boolean ownDump;
+    private boolean endedWithoutDelimiter;
+    private long line = 1;
+    private long statementLine = 1;
+
+    /** Reads {@code in}, which stays the caller's. */
+    public SqlScript(InputStream in) {
+        this.in = in;
+    }
+
+    /** The line on which the last statement begins, from 1. */
+    public long line() {
+        return statementLine;
+    }
+
+    /** Tells whether the script has the first line of a Shared DB backup. */
+    public boolean isOwnDump() {
+        return ownDump;
+    }
+
+    /** Tells whether the input ended before the delimiter of the last statement. */
+    public boolean endedWithoutDelimiter() {
+        return endedWithoutDelimiter;
+    }
+
+    /** Follows the session's {@code sql_mode}. */
+    public void backslashEscapes(boolean on) {
+        backslashEscapes = on;
+    }
+
+    /** Follows the session's {@code character_set_client}. */
+    public void charset(ClientCharset client) {
+        charset = client;
+    }
+
+    /**
+     * Replaces the content of {@code statement} by the next one, without its delimiter.
+     *
+     * @return false at the end
+     * @throws DumpException if the script is truncated
+     */
+    public boolean next(Spool statement) throws IOException {
+        statement.clear();
+        skipToStatement();
+        if (peek(0) < 0) {
+            if (awaitsLastLine) {
+                throw new DumpException("the dump is truncated: it lacks its last line, \"" + DUMP_ENDS + "\"");
+            }
+            return false;
+        }
+        boolean use = isAt("USE ") || isAt("USE\t"); // a command of the program, which the line ends too
+        while (!skip(delimiter) && !(use && (peek(0) == '\n' || peek(0) == '\r' || peek(0) < 0 || atLineComment()))) {
+            int octet = peek(0);
+            if (octet < 0 && !awaitsLastLine) {
+                endedWithoutDelimiter = true;
+                break;
+            } else if (octet == '\'' || octet == '"' || octet == '`') {
+                copyQuoted(statement);
+            } else if (!copyComment(statement) && !copyPair(statement)) {
+                statement.write(take());
+            }
+            checkSize(statement);
+        }
+        return true;
+    }
+
+    private void skipToStatement() throws IOException {
+        for (int octet = peek(0); octet >= 0; octet = peek(0)) {
+            statementLine = line;
+            if (Character.isWhitespace(octet)) {
+                take();
+            } else if (atLineComment() || isAt("--")) { // between statements, the dashes need no space
+                String comment = restOfLine();
+                ownDump |= comment.startsWith("-- Shared DB dump");
+                awaitsLastLine =
+                        DUMP_BEGINS.matcher(comment).lookingAt() || (awaitsLastLine && !comment.startsWith(DUMP_ENDS));
+            } else if (skip(DELIMITER)) {
+                delimiter = restOfLine().strip().split("\\s", 2)[0].replaceFirst("^(['\"`])(.+)\\1$", "$2");
+                if (delimiter.isEmpty()) {
+                    throw new DumpException("line " + line + ": DELIMITER names no delimiter");
+                }
+            } else if (!copyComment(OutputStream.nullOutputStream()) && !skip(delimiter) && !skipByteOrderMark()) {
+                return;
+            }
+        }
+    }
+
+    private boolean skipByteOrderMark() throws IOException {
+        return skip("\357\273\277");
+    }
+
+    private String restOfLine() throws IOException {
+        StringBuilder text = new StringBuilder();
+        while (peek(0) >= 0 && peek(0) != '\n' && !isAt("\r\n")) {
+            text.append((char) take()).setLength(Math.min(text.length(), MAX_LINE));
+        }
+        return text.toString();
+    }
+
+    private boolean atLineComment() throws IOException {
+        return peek(0) == '#' || (peek(0) == '-' && peek(1) == '-' && peek(2) <= ' ');
+    }
+
+    /** Comments with a version are code, but for the one that switches the {@code mariadb} program to its sandbox. */
+    private boolean atBlockComment() throws IOException {
+        return peek(0) == '/'
+                && peek(1) == '*'
+                && (!(isAt("/*!") || isAt("/*M!")) || isAt("/*!999999") || isAt("/*M!999999"));
+    }
+
+    private boolean copyComment(OutputStream out) throws IOException {
+        if (atLineComment()) {
+            copyThrough("\n", out);
+        } else if (atBlockComment()) {
+            copyThrough("/*", out);
+            copyThrough("*/", out);
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void copyThrough(String last, OutputStream out) throws IOException {
+        while (!isAt(last) && !(last.equals("\n") && isAt("\r\n"))) {
+            if (peek(0) < 0 && last.equals("\n")) {
+                return;
+            }
+            out.write(take());
+        }
+        for (int i = 0; i < last.length(); i++) {
+            out.write(take());
+        }
+    }
+
+    private void copyQuoted(Spool out) throws IOException {
+        int quote = take();
+        out.write(quote);
+        while (true) {
+            int plainEnd = at;
+            while (plainEnd < end && isPlain(buffer[plainEnd], quote)) {
+                plainEnd++;
+            }
+            out.write(buffer, at, plainEnd - at);
+            at = plainEnd;
+            checkSize(out);
+            if (copyPair(out)) {
+                continue;
+            }
+            int octet = take();
+            out.write(octet);
+            if (octet == quote) {
+                return;
+            }
+            if (octet == '\\' && backslashEscapes && quote != '`') {
+                out.write(take());
+            }
+        }
+    }
+
+    private boolean isPlain(byte octet, int quote) {
+        return octet != quote
+                && octet != '\\'
+                && octet != '\n'
+                && octet != '\r'
+                && (octet >= 0 || charset == ClientCharset.PLAIN);
+    }
+
+    /** Copies a character of two bytes, whose second one may look like a backslash or a quote. */
+    private boolean copyPair(Spool out) throws IOException {
+        boolean pair = charset != ClientCharset.PLAIN && charset.isPair(peek(0), peek(1));
+        if (pair) {
+            out.write(take());
+            out.write(take());
+        }
+        return pair;
+    }
+
+    private void checkSize(Spool statement) throws DumpException {
+        if (statement.size() > MAX_STATEMENT_BYTES) {
+            throw new DumpException("line " + statementLine + ": the statement is longer than 1 GB");
+        }
+    }
+
+    private boolean skip(String text) throws IOException {
+        boolean found = isAt(text);
+        at += found ? text.length() : 0;
+        return found;
+    }
+
+    private boolean isAt(String text) throws IOException {
+        for (int i = 0; i < text.length(); i++) {
+            int octet = peek(i);
+            if (octet != text.charAt(i) && octet != Character.toLowerCase(text.charAt(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Drops a carriage return before a line feed, as the program does. A backup keeps those of its routines. */
+    private int take() throws IOException {
+        if (peek(0) == '\r' && peek(1) == '\n' && !ownDump) {
+            at++;
+        }
+        int octet = peek(0);
+        if (octet < 0) {
+            throw new DumpException("line " + statementLine + ": the statement does not end with \"" + delimiter
+                    + "\"; the file is truncated, or it is not SQL");
+        }
+        at++;
+        line += octet == '\n' ? 1 : 0;
+        return octet;
+    }
+
+    private int peek(int ahead) throws IOException {
+        if (at + ahead >= end) {
+            System.arraycopy(buffer, at, buffer, 0, end - at);
+            end -= at;
+            at = 0;
+            end += in.readNBytes(buffer, end, buffer.length - end);
+        }
+        return at + ahead < end ? buffer[at + ahead] & 0xff : -1;
+    }
+}

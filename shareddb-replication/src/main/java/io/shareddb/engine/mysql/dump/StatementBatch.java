@@ -1,0 +1,97 @@
+package io.shareddb.engine.mysql.dump;
+
+import io.shareddb.engine.mysql.admin.Columns;
+import io.shareddb.engine.mysql.admin.TableCopy;
+import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+
+/** Joins rows or conditions into statements of bounded length. One thread. */
+public final class StatementBatch implements AutoCloseable {
+    private static final int ROW_BYTES = 512 << 10;
+
+    /** With many more ranges, engines give up the index. */
+    private static final int CONDITION_BYTES = 8 << 10;
+
+    private final String head;
+    private final byte[] separator;
+    private final int maxBytes;
+    private final Spool statement;
+    private final Target target;
+
+    /** Takes a statement without a delimiter, which is valid during the call. */
+    @FunctionalInterface
+    public interface Target {
+        void accept(Spool statement) throws IOException;
+
+        /** Appends statements to a script. */
+        static Target script(OutputStream out) {
+            return statement -> {
+                statement.write(";\n");
+                statement.writeTo(out);
+            };
+        }
+    }
+
+    private StatementBatch(String head, String separator, int maxBytes, Workspace workspace, Target target) {
+        this.head = head;
+        this.separator = separator.getBytes(StandardCharsets.UTF_8);
+        this.maxBytes = maxBytes;
+        this.statement = workspace.spool();
+        this.target = target;
+    }
+
+    /** For rows; {@code command} is, for example, {@code INSERT INTO `t`}. */
+    public static StatementBatch ofRows(String command, Columns columns, Workspace workspace, Target target) {
+        String head = command + " (" + String.join(",", columns.names()) + ") VALUES\n";
+        return new StatementBatch(head, ",\n", ROW_BYTES, workspace, target);
+    }
+
+    /** For conditions, each of which finds a row to delete. */
+    public static StatementBatch ofDeletes(TableName table, Workspace workspace, Target target) {
+        return new StatementBatch(
+                "DELETE FROM " + table.quoted() + " WHERE ", " OR ", CONDITION_BYTES, workspace, target);
+    }
+
+    /** Reads a table, and gives {@code target} the statements that insert its rows into the table {@code into}. */
+    public static TableChecksum copy(
+            BulkConnection from, TableCopy table, String into, Workspace workspace, Target target) throws IOException {
+        try (RowScan scan = new RowScan(from, table, workspace);
+                StatementBatch inserts = ofRows("INSERT INTO " + into, table.columns(), workspace, target)) {
+            while (scan.next()) {
+                scan.row().text().writeTo(inserts.next());
+            }
+            inserts.flush();
+            return scan.checksum();
+        }
+    }
+
+    /** Where the next item is to be written. */
+    public Spool next() throws IOException {
+        if (statement.size() >= maxBytes) {
+            flush();
+        }
+        if (statement.size() == 0) {
+            statement.write(head);
+        } else {
+            statement.write(separator);
+        }
+        return statement;
+    }
+
+    /** Ends the statement at hand, if there is one. */
+    public void flush() throws IOException {
+        if (statement.size() > 0) {
+            target.accept(statement);
+            statement.clear();
+        }
+    }
+
+    /** Drops what was not flushed. */
+    @Override
+    public void close() throws IOException {
+        statement.close();
+    }
+}

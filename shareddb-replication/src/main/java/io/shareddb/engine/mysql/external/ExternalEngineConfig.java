@@ -1,0 +1,33 @@
+package io.shareddb.engine.mysql.external;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import java.util.List;
+
+/**
+ * The address of an external engine, and the node that takes it.
+ *
+ * @param host an address or a name
+ * @param port the TCP port
+ * @param entry an account with all privileges, which creates the operator's own account
+ * @param operator stores the password of the operator's own account
+ * @param owner the node that takes the engine
+ * @param existing the treatment of data that the engine already holds
+ * @param connections opens connections to the engine
+ * @param dialects one dialect for each supported product
+ */
+public record ExternalEngineConfig(
+        String host,
+        int port,
+        Credentials entry,
+        OperatorFile operator,
+        EngineOwner owner,
+        ExistingData existing,
+
+        DataSourceFactory connections,
+        List<ExternalDialect> dialects) {
+    /** Returns the address for messages. */
+    String place() {
+        return host + ":" + port;
+    }
+}

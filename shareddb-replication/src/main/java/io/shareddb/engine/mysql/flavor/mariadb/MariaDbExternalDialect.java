@@ -1,0 +1,201 @@
+package io.shareddb.engine.mysql.flavor.mariadb;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineProgress;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.Sessions;
+import io.shareddb.engine.mysql.external.EngineProblem;
+import io.shareddb.engine.mysql.external.ExternalDialect;
+import io.shareddb.engine.mysql.external.OperatorAccount;
+import io.shareddb.engine.mysql.external.Variables;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The steps of taking an external MariaDB. */
+public final class MariaDbExternalDialect implements ExternalDialect {
+    /** What a managed engine has on its command line and can be set while the applier does not run. */
+    private static final List<String> SETTINGS = List.of(
+            "slave_exec_mode=STRICT",
+            "slave_run_triggers_for_rbr=NO",
+            "slave_parallel_mode=optimistic",
+            "slave_net_timeout=10",
+            "slave_max_allowed_packet=1073741824",
+            "binlog_checksum=CRC32",
+            "log_bin_trust_function_creators=1");
+
+    private static final List<String> FILTERS = List.of(
+            "binlog_do_db",
+            "binlog_ignore_db",
+            "replicate_do_db",
+            "replicate_ignore_db",
+            "replicate_do_table",
+            "replicate_ignore_table",
+            "replicate_wild_do_table",
+            "replicate_wild_ignore_table",
+            "replicate_rewrite_db");
+
+    @Override
+    public boolean speaks(String version) {
+        return version.contains("MariaDB");
+    }
+
+    @Override
+    public MySqlFlavor family() {
+        return new MariaDbFamily();
+    }
+
+    /** The {@code server_id} in a GTID grows with each epoch, and the sequence number with each transaction. */
+    @Override
+    public EngineProgress progress(AdminSession session) {
+        Optional<MariaDbGtid> applied = lastGtid(session, "gtid_slave_pos");
+        Optional<MariaDbGtid> written = lastGtid(session, "gtid_binlog_pos")
+                .filter(gtid -> gtid.server() != ServerIds.FOLLOWER); // errant transactions are no progress
+        return Stream.concat(applied.stream(), written.stream())
+                .max(Comparator.comparingLong(MariaDbGtid::server).thenComparingLong(MariaDbGtid::sequence))
+                .map(last ->
+                        new EngineProgress(last.text(), Map.of("server", last.server(), "sequence", last.sequence())))
+                .orElse(new EngineProgress("", Map.of()));
+    }
+
+    private static Optional<MariaDbGtid> lastGtid(AdminSession session, String variable) {
+        return MariaDbPosition.parse(session.value("SELECT @@GLOBAL." + variable))
+                .last();
+    }
+
+    @Override
+    public void writeLocally(AdminSession session, Runnable write) {
+        write.run(); // read_only does not apply to the operator's account
+    }
+
+    @Override
+    public List<EngineProblem> problems(AdminSession session) {
+        List<EngineProblem> problems = new ArrayList<>();
+        Variables variables = Variables.of(session);
+        if (session.rows("SHOW GRANTS").stream()
+                .flatMap(row -> row.values().stream())
+                .noneMatch(grant -> grant != null
+                        && grant.startsWith("GRANT ALL PRIVILEGES ON *.*")
+                        && grant.endsWith("WITH GRANT OPTION"))) {
+            return List.of(new EngineProblem("DB_USER lacks privileges (run GRANT ALL PRIVILEGES ON *.* TO "
+                    + session.value("SELECT CURRENT_USER()") + " WITH GRANT OPTION)"));
+        }
+        if (!session.value("SELECT VERSION()").matches("(10\\.([6-9]|[1-9]\\d)|1[1-9]|[2-9]\\d)\\..*")) {
+            problems.add(new EngineProblem(
+                    "its version is " + session.value("SELECT VERSION()") + " (expected: 10.6 or newer)"));
+        }
+        if (!variables.on("log_bin")) {
+            // The default name of the binlog contains the host name, which changes when a container is recreated.
+            problems.add(new EngineProblem("log_bin is OFF", "--log-bin=binlog"));
+        }
+        if (variables.on("log_slave_updates")) {
+            problems.add(new EngineProblem("log_slave_updates is ON", "--log-slave-updates=0"));
+        }
+        if (variables.on("wsrep_on")) {
+            problems.add(new EngineProblem("it is part of a Galera cluster", "--wsrep-on=0"));
+        }
+        if (!variables.text("gtid_domain_id").equals("0")) {
+            problems.add(
+                    new EngineProblem("gtid_domain_id is " + variables.text("gtid_domain_id"), "--gtid-domain-id=0"));
+        }
+        // MariaDB logs a REVOKE ALL that fails with 1269 as a success.
+        if (!Set.of("OFF", "1269").contains(variables.text("slave_skip_errors"))) {
+            problems.add(new EngineProblem(
+                    "slave_skip_errors is " + variables.text("slave_skip_errors"), "--slave-skip-errors=1269"));
+        }
+        for (String filter : FILTERS) {
+            if (!variables.text(filter).isEmpty()) {
+                problems.add(new EngineProblem(
+                        filter + " is " + variables.text(filter) + " (remove this replication filter)"));
+            }
+        }
+        for (Map<String, @Nullable String> slave : session.rows("SHOW ALL SLAVES STATUS")) {
+            if (!AdminSession.text(slave, "connection_name").isEmpty()
+                    || !AdminSession.text(slave, "master_user").startsWith("relay-")) {
+                problems.add(new EngineProblem("it replicates from " + AdminSession.text(slave, "master_host") + ":"
+                        + AdminSession.text(slave, "master_port")
+                        + " (run STOP ALL SLAVES, then RESET SLAVE ALL for each connection)"));
+            }
+        }
+        domains(session, problems);
+        String engine = session.value("SELECT engine FROM information_schema.tables"
+                + " WHERE table_schema='mysql' AND table_name='gtid_slave_pos'");
+        if (!engine.equalsIgnoreCase("InnoDB")) {
+            problems.add(new EngineProblem("mysql.gtid_slave_pos uses " + engine
+                    + " (run SET sql_log_bin=0; ALTER TABLE mysql.gtid_slave_pos ENGINE=InnoDB)"));
+        }
+        return problems;
+    }
+
+    private static void domains(AdminSession session, List<EngineProblem> problems) {
+        for (String name : List.of("gtid_slave_pos", "gtid_binlog_pos")) {
+            String position = session.value("SELECT @@GLOBAL." + name);
+            if (position.contains(",") || !(position.isEmpty() || position.startsWith("0-"))) {
+                problems.add(new EngineProblem(name + " is " + position + ", but only GTID domain 0 is supported"
+                        + " (stop its replicas, then run RESET MASTER; SET GLOBAL gtid_slave_pos='')"));
+            }
+        }
+    }
+
+    @Override
+    public void release(AdminSession session) {
+        session.execute("SET GLOBAL event_scheduler=OFF");
+        Sessions.end(session, "(" + Sessions.CLIENTS + ") OR " + Sessions.OPERATORS);
+        session.execute("SET GLOBAL rpl_semi_sync_master_enabled=0");
+        session.execute("SET SESSION max_statement_time=20");
+        session.execute("SET GLOBAL read_only=1");
+    }
+
+    @Override
+    public void beginSetup(AdminSession session) {
+        session.execute("SET SESSION sql_log_bin=0");
+    }
+
+    @Override
+    public void set(AdminSession session) {
+        session.execute("STOP SLAVE");
+        SETTINGS.forEach(setting -> session.execute("SET GLOBAL " + setting));
+    }
+
+    @Override
+    public void forgetHistory(AdminSession session) {
+        session.execute("RESET SLAVE ALL");
+        session.execute("RESET MASTER");
+        session.execute("SET GLOBAL gtid_slave_pos=''");
+    }
+
+    @Override
+    public void beginHistory(AdminSession session, String cluster) {
+        session.execute("SET GLOBAL gtid_slave_pos='0-" + ServerIds.FOLLOWER + "-1'");
+    }
+
+    @Override
+    public void makeOperator(AdminSession session, Credentials operator, List<String> hosts) {
+        OperatorAccount.dropAll(session);
+        for (String host : hosts) {
+            OperatorAccount.execute(
+                    session,
+                    "CREATE OR REPLACE USER ",
+                    host,
+                    " IDENTIFIED VIA mysql_native_password USING PASSWORD(",
+                    operator,
+                    ")");
+            OperatorAccount.grant(session, host);
+        }
+    }
+
+    @Override
+    public void restoreOperator(AdminSession session, Credentials operator, List<String> hosts) {
+        session.execute("SET SESSION sql_log_bin=0");
+        makeOperator(session, operator, hosts);
+    }
+
+    @Override
+    public void endSetup(AdminSession session) {}
+}

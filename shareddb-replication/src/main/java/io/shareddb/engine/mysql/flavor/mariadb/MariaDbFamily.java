@@ -1,0 +1,107 @@
+package io.shareddb.engine.mysql.flavor.mariadb;
+
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.EngineState;
+import io.shareddb.engine.mysql.admin.ActivityReader;
+import io.shareddb.engine.mysql.flavor.AccountDialect;
+import io.shareddb.engine.mysql.flavor.ActivityDialect;
+import io.shareddb.engine.mysql.flavor.CaptureDialect;
+import io.shareddb.engine.mysql.flavor.DefinitionDialect;
+import io.shareddb.engine.mysql.flavor.FileStage;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.flavor.RelayDialect;
+import io.shareddb.engine.mysql.flavor.SessionDialect;
+import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.engine.mysql.flavor.mariadb.ddl.MariaDbDefinitionDialect;
+import io.shareddb.engine.mysql.sql.RuleBasedStatementPolicy;
+import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.Gtid;
+
+/** MariaDB 10.6 and newer. */
+public final class MariaDbFamily implements MySqlFlavor {
+    static final String NAME = "mariadb";
+
+    private static final AccountDialect ACCOUNTS = new MariaDbAccountDialect();
+    private static final ActivityDialect ACTIVITY = new ActivityReader(
+            "EXAMINED_ROWS",
+            statement -> ActivityReader.waits(
+                    statement, "SELECT requesting_trx_id, blocking_trx_id FROM information_schema.INNODB_LOCK_WAITS"));
+    private static final SessionDialect SESSIONS = new MariaDbSessionDialect();
+    private static final DefinitionDialect DEFINITIONS = new MariaDbDefinitionDialect();
+    private static final StatementPolicy STATEMENTS = new RuleBasedStatementPolicy(RefusedStatements.TABLE);
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public String product() {
+        return "MariaDB";
+    }
+
+    @Override
+    public Gtid gtid(String text) {
+        return MariaDbGtid.parse(text);
+    }
+
+    @Override
+    public EnginePosition position(String text) {
+        return MariaDbPosition.parse(text);
+    }
+
+    @Override
+    public boolean continues(EngineState state, EnginePosition end, long epoch) {
+        return state.originated()
+                .map(MariaDbGtid.class::cast)
+                .filter(last -> last.server() == ServerIds.of(epoch))
+                .filter(last -> !end.contains(last))
+                .isPresent();
+    }
+
+    @Override
+    public CaptureDialect capture() {
+        return new MariaDbCaptureDialect();
+    }
+
+    @Override
+    public RelayDialect relay() {
+        return new MariaDbRelayDialect();
+    }
+
+    @Override
+    public SessionDialect sessions() {
+        return SESSIONS;
+    }
+
+    @Override
+    public ActivityDialect activity() {
+        return ACTIVITY;
+    }
+
+    @Override
+    public AccountDialect accounts() {
+        return ACCOUNTS;
+    }
+
+    @Override
+    public StatementPolicy statements() {
+        return STATEMENTS;
+    }
+
+    @Override
+    public DefinitionDialect definitions() {
+        return DEFINITIONS;
+    }
+
+    @Override
+    public FileStage fileStage() {
+        return new MariaDbFileStage();
+    }
+
+    @Override
+    public Engine administer(EngineAccess access) {
+        return new MariaDbEngine(access);
+    }
+}

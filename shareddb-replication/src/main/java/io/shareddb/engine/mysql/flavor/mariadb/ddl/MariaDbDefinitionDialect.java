@@ -1,0 +1,56 @@
+package io.shareddb.engine.mysql.flavor.mariadb.ddl;
+
+import io.shareddb.engine.mysql.flavor.DefinitionDialect;
+import io.shareddb.engine.mysql.sql.DefinitionText;
+import io.shareddb.engine.mysql.sql.DefinitionText.Prepared;
+import io.shareddb.engine.mysql.sql.Grants;
+import io.shareddb.engine.mysql.sql.VersionComments;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Asks the session for its {@link SessionFacts}, and leaves the rest to a {@link TextRewriter}. */
+public final class MariaDbDefinitionDialect implements DefinitionDialect {
+    /** The engine checks longer texts itself. */
+    private static final int MAX_PREPARED_BYTES = 256 << 10;
+
+    @Override
+    public boolean concerns(CharSequence sql) {
+        return DefinitionText.mayDefine(sql) || Grants.mayBeIn(sql);
+    }
+
+    /**
+     * If the first statement prepares a text from variables, two more words follow the facts: that text in hexadecimal,
+     * and the client's character set.
+     */
+    @Override
+    public String question(String text, boolean backslashEscapes) {
+        String sql = VersionComments.asMariaDbReads(text, backslashEscapes);
+        String facts = SessionFacts.question(DefinitionText.of(sql, backslashEscapes), backslashEscapes);
+        String prepared = computed(sql, backslashEscapes)
+                .map(first -> "IF(LENGTH(" + first.expression() + ")>" + MAX_PREPARED_BYTES + ",NULL,HEX(CONVERT("
+                        + first.expression() + " USING utf8mb4))),@@character_set_client")
+                .orElse("NULL");
+        return "SELECT BINARY CONVERT(CONCAT_WS(' '," + facts + "," + prepared + ") USING ascii) LIMIT 1";
+    }
+
+    @Override
+    public Rewriting rewrite(String sql, boolean backslashEscapes, String answer, Predicate<String> isTemporary) {
+        String[] parts = answer.split(" ", -1);
+        TextRewriter rewriter = new TextRewriter(SessionFacts.of(parts[0]), backslashEscapes, isTemporary);
+        Optional<Prepared> prepared = computed(VersionComments.asMariaDbReads(sql, backslashEscapes), backslashEscapes);
+        if (prepared.isPresent() && parts.length == 3) {
+            String text = new String(HexFormat.of().parseHex(parts[1]), StandardCharsets.ISO_8859_1);
+            if (parts[2].startsWith("utf8") || text.chars().allMatch(letter -> letter < 0x80)) {
+                return rewriter.rewrite(sql, Optional.of(text));
+            }
+        }
+        return rewriter.rewrite(sql, Optional.empty());
+    }
+
+    private static Optional<Prepared> computed(String sql, boolean backslashEscapes) {
+        return DefinitionText.prepared(sql, backslashEscapes)
+                .filter(first -> !first.expression().isEmpty());
+    }
+}

@@ -1,0 +1,134 @@
+package io.shareddb.engine.mysql.flavor.mariadb.ddl;
+
+import io.shareddb.engine.mysql.sql.AlterTable;
+import io.shareddb.engine.mysql.sql.DefaultExpression;
+import io.shareddb.engine.mysql.sql.DefaultExpression.Part;
+import io.shareddb.engine.mysql.sql.DefaultExpression.Source;
+import io.shareddb.engine.mysql.sql.NewColumn;
+import io.shareddb.engine.mysql.sql.TextTooLargeException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The new columns of an {@code ALTER TABLE} whose values the leader computes beforehand, in invisible columns: those
+ * with an open default, and those that such a default reads. Immutable.
+ */
+final class StagedColumns {
+    /** Signs that the engine would copy the table, and so compute {@code RAND()} for each row. */
+    private static final Pattern COPIES =
+            Pattern.compile("(?i)\\b(COPY|STORED|PERSISTENT|MODIFY|CHANGE|FOREIGN|CHECK|ENGINE|CONVERT)\\b");
+
+    /** Yields a literal for the value at {@code ?}. Strings are hexadecimal, whatever their character set. */
+    private static final String AS_LITERAL = "CASE WHEN ? IS NULL THEN ' NULL '"
+            + " WHEN CHARSET(?)=CHARSET(CONCAT(?)) THEN CONCAT(' CONVERT(X''',HEX(?),''' USING ',"
+            + "CONVERT(CHARSET(?) USING ascii),') ')"
+            + " WHEN ? LIKE '%:%' THEN CONCAT(' TIMESTAMP''',CONVERT(? USING ascii),''' ')"
+            + " ELSE CONCAT(' ',CONVERT(? USING ascii),' ') END";
+
+    private static final int MAX_COLUMNS = 64;
+    private static final int MAX_PARTS = 2_000;
+
+    private final AlterTable alter;
+    private final String prefix;
+    private final List<NewColumn> columns = new ArrayList<>();
+    private final List<NewColumn> byRow;
+
+    /** @param alwaysCopied the engine copies the table whatever the statement says */
+    StagedColumns(AlterTable alter, String prefix, boolean alwaysCopied) {
+        this.alter = alter;
+        this.prefix = prefix;
+        List<NewColumn> added = alter.columns();
+        for (int i = added.size() - 1; i >= 0; i--) {
+            NewColumn column = added.get(i);
+            if (column.value().isOpen() || parts(Source.NAME).anyMatch(part -> column.isCalled(part.name()))) {
+                columns.add(0, column);
+                TextTooLargeException.check(columns.size(), MAX_COLUMNS, "computed columns");
+                TextTooLargeException.check(
+                        columns.stream()
+                                .mapToLong(one -> one.value().parts().size())
+                                .sum(),
+                        MAX_PARTS,
+                        "words in defaults");
+            }
+        }
+        boolean copies = alwaysCopied
+                || parts(Source.ROW).findAny().isPresent()
+                || columns.stream()
+                        .map(NewColumn::value)
+                        .anyMatch(value -> value.has(Source.RANDOM) && value.has(Source.NAME))
+                || alter.items().stream()
+                        .anyMatch(item -> COPIES.matcher(item.text()).find());
+        byRow = columns.stream().filter(column -> variesByRow(column, copies)).toList();
+    }
+
+    List<NewColumn> all() {
+        return List.copyOf(columns);
+    }
+
+    /** Those whose values travel as changes of rows. The others have theirs in the text of a definition. */
+    List<NewColumn> byRow() {
+        return byRow;
+    }
+
+    private boolean variesByRow(NewColumn column, boolean copies) {
+        DefaultExpression value = column.value();
+        return value.has(Source.ROW)
+                || value.has(Source.SEQUENCE)
+                || (value.has(Source.RANDOM) && copies)
+                || value.parts().stream().anyMatch(part -> read(part).isPresent());
+    }
+
+    Stream<Part> parts(Source source) {
+        return columns.stream()
+                .flatMap(column -> column.value().parts().stream())
+                .filter(part -> part.source() == source);
+    }
+
+    /** Of the invisible column that stands for it. */
+    String name(NewColumn column) {
+        return prefix + "_" + columns.indexOf(column);
+    }
+
+    /** Its default, which reads invisible columns in place of new ones. */
+    String expression(NewColumn column) {
+        return column.value().parts().stream()
+                .map(part -> read(part).map(other -> " " + name(other)).orElse(part.text()))
+                .collect(Collectors.joining("", "(", ")"));
+    }
+
+    private Optional<NewColumn> read(Part part) {
+        return columns.stream()
+                .filter(column -> part.source() == Source.NAME && column.isCalled(part.name()))
+                .findFirst();
+    }
+
+    /** An expression that yields the text of its default, with literals for what only the leader's session knows. */
+    static String withValues(NewColumn column, UnaryOperator<String> literal) {
+        return column.value().parts().stream()
+                .map(part -> part.source() == Source.SESSION || part.source() == Source.RANDOM
+                        ? AS_LITERAL.replace("?", part.text())
+                        : literal.apply(part.text()))
+                .collect(Collectors.joining(",", "CONCAT('(',", ",')')"));
+    }
+
+    /** The item that turns the invisible column into the client's, at the place that {@code ADD} would give it. */
+    String reveal(NewColumn column) {
+        Optional<NewColumn> last = Optional.empty();
+        for (NewColumn earlier : alter.columns().subList(0, alter.columns().indexOf(column))) {
+            if (earlier.after().isEmpty()
+                    || last.filter(end -> end.isCalled(earlier.after().orElseThrow()))
+                            .isPresent()) {
+                last = Optional.of(earlier);
+            }
+        }
+        String place = column.after().isEmpty() && last.isPresent()
+                ? " AFTER " + last.get().name()
+                : "";
+        return "CHANGE COLUMN " + name(column) + " " + column.name() + " " + column.definition() + place;
+    }
+}

@@ -1,0 +1,59 @@
+package io.shareddb.engine.mysql.flavor.mysql;
+
+import io.shareddb.engine.mysql.admin.ActivityReader.Wait;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds who waits for whom in the text of {@code SHOW ENGINE INNODB STATUS}, which has the locks of each transaction
+ * while {@code innodb_status_output_locks} is on: ten each, so that a blocker with more may be missed. Stateless.
+ *
+ * <pre>
+ * RECORD LOCKS space id 3 page no 4 n bits 72 index PRIMARY of table `t`.`a` trx id 1627 lock_mode X waiting
+ * Record lock, heap no 4 PHYSICAL RECORD: …
+ * </pre>
+ */
+final class InnodbStatus {
+    private static final Pattern LOCKS = Pattern.compile(
+            "^RECORD LOCKS (space id \\d+ page no \\d+) .* trx id (\\d+) lock[_ ]mode (.*)$", Pattern.MULTILINE);
+    private static final Pattern RECORD = Pattern.compile("^Record lock, heap no (\\d+)");
+
+    private InnodbStatus() {}
+
+    static List<Wait> waits(String status) {
+        Map<String, Set<String>> holders = new HashMap<>();
+        Map<String, Set<String>> waiters = new HashMap<>();
+        Map<String, Set<String>> into = holders;
+        String place = "";
+        String transaction = "";
+        for (String line : status.split("\n", -1)) {
+            Matcher locks = LOCKS.matcher(line);
+            if (locks.find()) {
+                place = locks.group(1);
+                transaction = locks.group(2);
+                into = locks.group(3).endsWith("waiting") ? waiters : holders;
+                continue;
+            }
+            Matcher record = RECORD.matcher(line);
+            if (record.find()) {
+                into.computeIfAbsent(place + " " + record.group(1), key -> new HashSet<>())
+                        .add(transaction);
+            }
+        }
+        List<Wait> waits = new ArrayList<>();
+        waiters.forEach((record, waiting) -> {
+            for (String waiter : waiting) {
+                holders.getOrDefault(record, Set.of()).stream()
+                        .filter(holder -> !holder.equals(waiter))
+                        .forEach(holder -> waits.add(new Wait(waiter, holder)));
+            }
+        });
+        return waits;
+    }
+}

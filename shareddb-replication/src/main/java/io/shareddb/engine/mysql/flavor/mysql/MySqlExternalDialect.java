@@ -1,0 +1,188 @@
+package io.shareddb.engine.mysql.flavor.mysql;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineProgress;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.admin.Sessions;
+import io.shareddb.engine.mysql.external.EngineProblem;
+import io.shareddb.engine.mysql.external.ExternalDialect;
+import io.shareddb.engine.mysql.external.OperatorAccount;
+import io.shareddb.engine.mysql.external.Variables;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The steps of taking an external MySQL. Nearly all of its settings can be changed while it runs. */
+public final class MySqlExternalDialect implements ExternalDialect {
+    private static final List<String> SETTINGS =
+            List.of("replica_exec_mode=STRICT", "replica_net_timeout=10", "log_bin_trust_function_creators=1");
+
+    @Override
+    public boolean speaks(String version) {
+        return !version.contains("MariaDB");
+    }
+
+    @Override
+    public MySqlFlavor family() {
+        return new MySqlFamily();
+    }
+
+    /** Counts the executed transactions of each source UUID. */
+    @Override
+    public EngineProgress progress(AdminSession session) {
+        String executed = MySqlEngine.executed(session).text();
+        Map<String, Long> counters = new HashMap<>();
+        for (String source : executed.split(",", -1)) {
+            String[] parts = source.strip().split(":", -1);
+            for (int i = 1; i < parts.length; i++) {
+                if (parts[i].matches("\\d+(-\\d+)?")) { // other parts are tags
+                    String[] range = parts[i].split("-", -1);
+                    long count = Long.parseLong(range[range.length - 1]) - Long.parseLong(range[0]) + 1;
+                    counters.merge(parts[0], count, Long::sum);
+                }
+            }
+        }
+        return new EngineProgress(executed, counters);
+    }
+
+    /** Lifts {@code super_read_only} on a follower. The lock keeps this method from undoing a promotion. */
+    @Override
+    public void writeLocally(AdminSession session, Runnable write) {
+        MySqlEngine.lockReadOnly(session);
+        try {
+            boolean follows = session.value("SELECT @@GLOBAL.super_read_only").equals("1");
+            if (follows) {
+                session.execute("SET GLOBAL super_read_only=0"); // read_only stays
+            }
+            try {
+                write.run();
+            } finally {
+                if (follows) {
+                    session.execute("SET GLOBAL super_read_only=1");
+                }
+            }
+        } finally {
+            MySqlEngine.unlockReadOnly(session);
+        }
+    }
+
+    @Override
+    public List<EngineProblem> problems(AdminSession session) {
+        List<EngineProblem> problems = new ArrayList<>();
+        Variables variables = Variables.of(session);
+        if (session.rows("SHOW GRANTS").stream()
+                .flatMap(row -> row.values().stream())
+                .noneMatch(grant -> grant != null
+                        && grant.contains(" ON *.* ")
+                        && grant.contains("SUPER")
+                        && grant.contains("CREATE USER")
+                        && grant.endsWith("WITH GRANT OPTION"))) {
+            return List.of(new EngineProblem("DB_USER lacks privileges (run GRANT ALL PRIVILEGES ON *.* TO "
+                    + session.value("SELECT CURRENT_USER()") + " WITH GRANT OPTION)"));
+        }
+        if (!variables.on("log_bin")) {
+            problems.add(new EngineProblem(
+                    "log_bin is OFF (remove --skip-log-bin and --disable-log-bin)", "--log-bin=binlog"));
+        }
+        EngineRequirements.foreignKeyProblem(session).ifPresent(problems::add);
+        if (variables.text("server_id").equals("0")) {
+            problems.add(new EngineProblem("server_id is 0", "--server-id=1"));
+        }
+        if (!variables.text("replica_skip_errors").matches("OFF|")) {
+            problems.add(new EngineProblem(
+                    "replica_skip_errors is " + variables.text("replica_skip_errors"), "--replica-skip-errors=OFF"));
+        }
+        if (variables.text("replica_parallel_type").equals("DATABASE")) {
+            problems.add(
+                    new EngineProblem("replica_parallel_type is DATABASE", "--replica-parallel-type=LOGICAL_CLOCK"));
+        }
+        for (Map<String, @Nullable String> replica : session.rows("SHOW REPLICA STATUS")) {
+            if (!AdminSession.text(replica, "channel_name").isEmpty()
+                    || !AdminSession.text(replica, "source_user").matches("relay-.*|")) {
+                problems.add(new EngineProblem("it replicates from " + AdminSession.text(replica, "source_host") + ":"
+                        + AdminSession.text(replica, "source_port") + " (run STOP REPLICA; RESET REPLICA ALL)"));
+            }
+        }
+        return problems;
+    }
+
+    @Override
+    public void release(AdminSession session) {
+        session.execute("SET GLOBAL event_scheduler=OFF");
+        Sessions.end(session, "(" + Sessions.CLIENTS + ") OR " + Sessions.OPERATORS);
+        if (session.row("SHOW GLOBAL VARIABLES LIKE 'rpl_semi_sync_source_enabled'")
+                .isPresent()) {
+            session.execute("SET GLOBAL rpl_semi_sync_source_enabled=0");
+        }
+        session.execute("SET SESSION lock_wait_timeout=20");
+        session.execute("SET GLOBAL super_read_only=1");
+    }
+
+    @Override
+    public void beginSetup(AdminSession session) {
+        session.execute("SET SESSION sql_log_bin=0");
+        session.execute("SET GLOBAL super_read_only=0"); // read_only stays
+    }
+
+    @Override
+    public void set(AdminSession session) {
+        session.execute("STOP REPLICA");
+        SETTINGS.forEach(setting -> session.execute("SET GLOBAL " + setting));
+    }
+
+    @Override
+    public void forgetHistory(AdminSession session) {
+        session.execute("RESET REPLICA ALL");
+        session.execute(
+                session.value("SELECT VERSION()").matches("8\\.[01]\\..*")
+                        ? "RESET MASTER"
+                        : "RESET BINARY LOGS AND GTIDS");
+    }
+
+    @Override
+    public void beginHistory(AdminSession session, String cluster) {
+        EngineRequirements.gtids(session);
+        UUID source = UUID.nameUUIDFromBytes(cluster.getBytes(StandardCharsets.UTF_8));
+        session.execute("SET GLOBAL gtid_purged=" + Quoting.string(source + ":1"));
+    }
+
+    @Override
+    public void makeOperator(AdminSession session, Credentials operator, List<String> hosts) {
+        OperatorAccount.dropAll(session);
+        for (String host : hosts) {
+            OperatorAccount.forget(session, host);
+            OperatorAccount.execute(
+                    session, "CREATE USER ", host, " IDENTIFIED WITH caching_sha2_password BY ", operator, "");
+            OperatorAccount.grant(session, host);
+            // To hand on to the accounts of a copy the right to stand in for others: not one of ALL, and the account
+            // that is used here may have all of those without this one.
+            session.execute(
+                    "REPLACE INTO mysql.proxies_priv (host, user, proxied_host, proxied_user, with_grant, grantor)"
+                            + " VALUES (" + Quoting.string(host) + ", " + Quoting.string(operator.user())
+                            + ", '', '', 1, '')");
+        }
+        session.execute("FLUSH PRIVILEGES");
+    }
+
+    @Override
+    public void restoreOperator(AdminSession session, Credentials operator, List<String> hosts) {
+        session.execute("SET SESSION sql_log_bin=0");
+        writeLocally(session, () -> {
+            // Not by DROP USER: with its first account the session would lose the right to drop the second one.
+            session.execute("DELETE FROM mysql.user WHERE User = " + Quoting.string(operator.user()));
+            session.execute("FLUSH PRIVILEGES");
+            makeOperator(session, operator, hosts);
+        });
+    }
+
+    @Override
+    public void endSetup(AdminSession session) {
+        session.execute("SET GLOBAL super_read_only=1");
+    }
+}

@@ -1,0 +1,24 @@
+package io.shareddb.engine.mysql.flavor.mysql;
+
+import io.shareddb.engine.mysql.admin.ActivityReader;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+
+/** The performance schema knows who waits for whom; where it is off, InnoDB's own report does. Stateless. */
+final class MySqlLockWaits implements ActivityReader.LockWaits {
+    private static final String WAITS = "SELECT REQUESTING_ENGINE_TRANSACTION_ID, BLOCKING_ENGINE_TRANSACTION_ID"
+            + " FROM performance_schema.data_lock_waits";
+
+    @Override
+    public List<ActivityReader.Wait> read(Statement statement) throws SQLException {
+        List<ActivityReader.Wait> waits = ActivityReader.waits(statement, WAITS);
+        if (!waits.isEmpty()) {
+            return waits;
+        }
+        try (ResultSet status = statement.executeQuery("SHOW ENGINE INNODB STATUS")) {
+            return status.next() ? InnodbStatus.waits(status.getString(3)) : List.of();
+        }
+    }
+}

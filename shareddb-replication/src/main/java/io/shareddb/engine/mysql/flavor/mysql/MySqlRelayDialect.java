@@ -1,0 +1,93 @@
+package io.shareddb.engine.mysql.flavor.mysql;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.flavor.RelayDialect;
+import io.shareddb.engine.mysql.flavor.ReplicaSession;
+import io.shareddb.log.position.EnginePosition;
+import io.shareddb.protocol.auth.CachingSha2Password;
+import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.binlog.MySqlGtidSet;
+import java.util.List;
+import java.util.TreeMap;
+
+/** What a replica of MySQL wants to hear. Its position is in the dump command; nothing needs to be said of it. */
+final class MySqlRelayDialect implements RelayDialect {
+    /** Not an engine's; GTIDs do not depend on it. */
+    static final long SERVER_ID = 0x5ba4eddbL;
+
+    private static final int QUERY_HEADER_BYTES = 13;
+    private static final int DATABASE_LENGTH_OFFSET = 8;
+    private static final int STATUS_LENGTH_OFFSET = 11;
+    private static final int CHECKSUM_BYTES = 4;
+
+    @Override
+    public String greetingVersion() {
+        return "9.7.4-shareddb";
+    }
+
+    @Override
+    public String authMethod() {
+        return CachingSha2Password.NAME;
+    }
+
+    @Override
+    public ReplicaSession session() {
+        return new MySqlReplicaSession();
+    }
+
+    @Override
+    public void writeOpening(EnginePosition from, ByteBuf out) {}
+
+    /** The GTID event is followed by a query event, whose text is {@code BEGIN} for a transaction of rows. */
+    @Override
+    public boolean isDefinition(ByteBuf head) {
+        long second = head.readerIndex() + EventHeader.length(head);
+        if (second + EventHeader.BYTES + QUERY_HEADER_BYTES > head.writerIndex()) {
+            return false;
+        }
+        ByteBuf query = head.duplicate().readerIndex((int) second);
+        int body = query.readerIndex() + EventHeader.BYTES;
+        long besidesText = EventHeader.BYTES
+                + QUERY_HEADER_BYTES
+                + query.getUnsignedShortLE(body + STATUS_LENGTH_OFFSET)
+                + query.getUnsignedByte(body + DATABASE_LENGTH_OFFSET)
+                + 1L
+                + CHECKSUM_BYTES;
+        return EventHeader.type(query) == EventType.QUERY && EventHeader.length(query) - besidesText > "BEGIN".length();
+    }
+
+    @Override
+    public long serverId() {
+        return SERVER_ID;
+    }
+
+    /** An engine passes over events of its own server id, of which it may have lost the transactions. */
+    @Override
+    public boolean rewritesServerId() {
+        return true;
+    }
+
+    @Override
+    public EnginePosition readerPosition(String text) {
+        return MySqlPosition.parse(text);
+    }
+
+    @Override
+    public EnginePosition withoutOtherSources(EnginePosition reader, EnginePosition history) {
+        var sources = new TreeMap<>(((MySqlPosition) reader).set().sources());
+        sources.keySet().retainAll(((MySqlPosition) history).set().sources().keySet());
+        return new MySqlPosition(new MySqlGtidSet(sources));
+    }
+
+    @Override
+    public List<String> emptyStatement() {
+        return List.of("BEGIN", "COMMIT");
+    }
+
+    /** {@code BEGIN} is an event of its own. */
+    @Override
+    public List<String> impliedBy(ByteBuf gtidEvent) {
+        return List.of();
+    }
+}

@@ -1,0 +1,5 @@
+/** MySQL behind the SPI of {@link io.shareddb.replication.engine}. Start at {@link MySqlFamily}. */
+@NullMarked
+package io.shareddb.engine.mysql.flavor.mysql;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,108 @@
+package io.shareddb.engine.mysql.history;
+
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.protocol.binlog.row.RowColumn;
+import io.shareddb.protocol.binlog.row.RowsEvent;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.capability.Collation;
+import io.shareddb.protocol.packet.ColumnType;
+import io.shareddb.protocol.wire.Bytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A changed row that can be written back without loss: each text is a {@link Text}, and no {@code String}.
+ *
+ * @param table the table as it was then
+ * @param foreignKeyChecks whether the session that made the change checked foreign keys
+ */
+public record ExactChange(TableMapEvent table, RowsEvent.Change change, boolean foreignKeyChecks) {
+    /** The value that an {@code ENUM} stores for invalid input. Engines show it like an empty label. */
+    public static final Long ENUM_ERROR = 0L;
+
+    /** The bytes of a text, with the number of its column's collation. */
+    public record Text(Bytes bytes, int collation) {
+        /** Decodes the text for people. Bytes without a character in Java are lost. */
+        @Override
+        public String toString() {
+            return bytes.toString(Collation.columnCharset(collation));
+        }
+    }
+
+    /** Returns the first rows of {@code transaction}: at most {@code limit}, in about {@code maxBytes} of heap. */
+    public static List<ExactChange> allOf(TransactionRecord transaction, int limit, long maxBytes) {
+        List<ExactChange> changes = new ArrayList<>();
+        Map<Long, TableMapEvent> tables = new HashMap<>();
+        TransactionDecoder.read(transaction, Long.MAX_VALUE, new TransactionDecoder.Listener() {
+            private boolean checks = true;
+            private long bytes;
+
+            @Override
+            public TableMapEvent decodeAs(TableMapEvent logged) {
+                tables.put(logged.tableId(), logged);
+                List<RowColumn> columns =
+                        logged.columns().stream().map(ExactChange::undecoded).toList();
+                return new TableMapEvent(logged.tableId(), logged.database(), logged.table(), columns, logged.key());
+            }
+
+            @Override
+            public void foreignKeyChecks(boolean on) {
+                checks = on;
+            }
+
+            @Override
+            public void row(TableMapEvent undecoded, RowsEvent.Change raw) {
+                if (!enough()) {
+                    TableMapEvent table = tables.getOrDefault(undecoded.tableId(), undecoded);
+                    bytes += TransactionDecoder.heapBytes(raw.before()) + TransactionDecoder.heapBytes(raw.after());
+                    changes.add(new ExactChange(
+                            table,
+                            new RowsEvent.Change(
+                                    raw.kind(), withTexts(table, raw.before()), withTexts(table, raw.after())),
+                            checks));
+                }
+            }
+
+            @Override
+            public boolean enough() {
+                return changes.size() >= limit || bytes > maxBytes;
+            }
+        });
+        return changes;
+    }
+
+    private static @Nullable List<@Nullable Object> withTexts(
+            TableMapEvent table, @Nullable List<@Nullable Object> row) {
+        if (row == null) {
+            return null;
+        }
+        List<@Nullable Object> values = new ArrayList<>(row);
+        for (int i = 0; i < values.size(); i++) {
+            RowColumn column = table.columns().get(i);
+            if (column.hasCharacters() && values.get(i) instanceof Bytes bytes) {
+                values.set(i, new Text(bytes, column.collation()));
+            } else if (column.type() == ColumnType.ENUM) {
+                values.set(i, labelOf(column, values.get(i)));
+            }
+        }
+        return values;
+    }
+
+    /** Returns a column whose texts are decoded as bytes, and whose {@code ENUM} labels are decoded as numbers. */
+    private static RowColumn undecoded(RowColumn column) {
+        return column.type() == ColumnType.ENUM
+                ? new RowColumn(
+                        column.name(), column.type(), column.meta(), column.unsigned(), column.collation(), List.of())
+                : column.withRawText();
+    }
+
+    private static @Nullable Object labelOf(RowColumn column, @Nullable Object value) {
+        if (value instanceof Long number && number <= column.members().size()) {
+            return column.members().get(number.intValue() - 1);
+        }
+        return "".equals(value) ? ENUM_ERROR : value;
+    }
+}

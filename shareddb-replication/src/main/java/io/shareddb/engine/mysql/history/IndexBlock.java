@@ -1,0 +1,202 @@
+package io.shareddb.engine.mysql.history;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
+
+/**
+ * The index of consecutive transactions: a file {@code FIRST-LAST.block} that never changes. Thread-safe.
+ *
+ * <pre>
+ * int version | int number of postings | postings, ascending: long (term &lt;&lt; 15 | seq - first)
+ * int number of overviews | overviews of large transactions | int CRC32C of all before
+ * </pre>
+ */
+final class IndexBlock {
+    private static final int VERSION = 1;
+    private static final int OFFSET_BITS = 15;
+    private static final int HEAD_BYTES = 8;
+    private static final int READ_AHEAD = 512;
+    private static final Pattern NAME = Pattern.compile("(\\d{1,18})-(\\d{1,18})\\.block");
+
+    private final Path file;
+    private final long first;
+    private final long last;
+    private volatile boolean verified;
+
+    private IndexBlock(Path file, long first, long last) {
+        this.file = file;
+        this.first = first;
+        this.last = last;
+    }
+
+    /** Empty if {@code file} has another name. It is not read yet. */
+    static Optional<IndexBlock> of(Path file) {
+        Matcher name = NAME.matcher(file.getFileName().toString());
+        return name.matches()
+                ? Optional.of(new IndexBlock(file, Long.parseLong(name.group(1)), Long.parseLong(name.group(2))))
+                : Optional.empty();
+    }
+
+    static long posting(long term, long offset) {
+        return term << OFFSET_BITS | offset;
+    }
+
+    /** Does not sync: a torn file fails its checksum, and is made again. */
+    static IndexBlock write(Path directory, long first, long last, long[] postings, List<TransactionOverview> overviews)
+            throws IOException {
+        IndexBlock block = new IndexBlock(directory.resolve(first + "-" + last + ".block"), first, last);
+        CRC32C checksum = new CRC32C();
+        try (DataOutputStream out = new DataOutputStream(
+                new BufferedOutputStream(new CheckedOutputStream(Files.newOutputStream(block.file), checksum)))) {
+            out.writeInt(VERSION);
+            out.writeInt(postings.length);
+            for (long posting : postings) {
+                out.writeLong(posting);
+            }
+            out.writeInt(overviews.size());
+            for (TransactionOverview overview : overviews) {
+                writeOverview(out, overview);
+            }
+            out.flush();
+            out.writeInt((int) checksum.getValue());
+        }
+        return block;
+    }
+
+    long first() {
+        return first;
+    }
+
+    long last() {
+        return last;
+    }
+
+    Path file() {
+        return file;
+    }
+
+    /** The transactions with one of {@code terms}, counted from {@link #first}. */
+    BitSet find(List<Long> terms) throws IOException {
+        verify();
+        BitSet found = new BitSet();
+        try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
+            int count = read(in, Integer.BYTES, Integer.BYTES).getInt();
+            for (long term : terms) {
+                find(in, count, term, found);
+            }
+        }
+        return found;
+    }
+
+    private static void find(RandomAccessFile in, int count, long term, BitSet found) throws IOException {
+        long lowest = posting(term, 0);
+        int low = 0;
+        for (int high = count; high - low > READ_AHEAD; ) {
+            int middle = (low + high) >>> 1;
+            if (postings(in, middle, 1).getLong() < lowest) {
+                low = middle;
+            } else {
+                high = middle;
+            }
+        }
+        for (; low < count; low += READ_AHEAD) {
+            ByteBuffer some = postings(in, low, Math.min(READ_AHEAD, count - low));
+            while (some.hasRemaining()) {
+                long offset = some.getLong() - lowest;
+                if (offset >= 1 << OFFSET_BITS) {
+                    return;
+                }
+                if (offset >= 0) {
+                    found.set((int) offset);
+                }
+            }
+        }
+    }
+
+    private static ByteBuffer postings(RandomAccessFile in, long from, int count) throws IOException {
+        return read(in, HEAD_BYTES + from * Long.BYTES, count * Long.BYTES);
+    }
+
+    private static ByteBuffer read(RandomAccessFile in, long position, int length) throws IOException {
+        byte[] bytes = new byte[length];
+        in.seek(position);
+        in.readFully(bytes);
+        return ByteBuffer.wrap(bytes);
+    }
+
+    /** The overviews of its large transactions, by sequence number. */
+    Map<Long, TransactionOverview> overviews() throws IOException {
+        verify();
+        Map<Long, TransactionOverview> all = new HashMap<>();
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+            in.skipNBytes(Integer.BYTES);
+            in.skipNBytes((long) in.readInt() * Long.BYTES);
+            for (int left = in.readInt(); left > 0; left--) {
+                TransactionOverview overview = readOverview(in);
+                all.put(overview.seq(), overview);
+            }
+        }
+        return all;
+    }
+
+    private void verify() throws IOException {
+        if (verified) {
+            return;
+        }
+        CRC32C checksum = new CRC32C();
+        try (DataInputStream in = new DataInputStream(
+                new CheckedInputStream(new BufferedInputStream(Files.newInputStream(file)), checksum))) {
+            int version = in.readInt();
+            in.skipNBytes(Files.size(file) - 2 * Integer.BYTES);
+            if (version != VERSION || (int) checksum.getValue() != in.readInt()) {
+                throw new IOException("wrong version or checksum");
+            }
+        }
+        verified = true;
+    }
+
+    private static void writeOverview(DataOutput out, TransactionOverview overview) throws IOException {
+        out.writeLong(overview.seq());
+        out.writeInt(overview.tables().size());
+        for (TableCounts table : overview.tables()) {
+            out.writeUTF(table.name());
+            out.writeLong(table.inserted());
+            out.writeLong(table.updated());
+            out.writeLong(table.deleted());
+        }
+        out.writeLong(overview.timestampMillis());
+        out.writeUTF(overview.gtid());
+        out.writeLong(overview.bytes());
+        out.writeBoolean(overview.complete());
+    }
+
+    private static TransactionOverview readOverview(DataInput in) throws IOException {
+        long seq = in.readLong();
+        List<TableCounts> tables = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            tables.add(new TableCounts(in.readUTF(), in.readLong(), in.readLong(), in.readLong()));
+        }
+        return new TransactionOverview(
+                seq, in.readLong(), in.readUTF(), in.readLong(), tables, List.of(), in.readBoolean());
+    }
+}

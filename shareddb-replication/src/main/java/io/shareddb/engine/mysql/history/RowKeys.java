@@ -1,0 +1,51 @@
+package io.shareddb.engine.mysql.history;
+
+import io.netty.util.NetUtil;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.wire.Bytes;
+import java.math.BigDecimal;
+import java.util.Base64;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Primary keys as text: their values joined by commas, bytes in Base64. Stateless. */
+public final class RowKeys {
+    private static final Pattern UUID_TEXT = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+    private RowKeys() {}
+
+    /** The key of {@code row}; empty if its table has none. */
+    public static String text(TableMapEvent table, List<@Nullable Object> row) {
+        StringJoiner key = new StringJoiner(",");
+        for (int column : table.key()) {
+            key.add(text(row.get(column)));
+        }
+        return key.toString();
+    }
+
+    private static String text(@Nullable Object value) {
+        if (value instanceof Bytes bytes) {
+            return Base64.getEncoder().encodeToString(bytes.toByteArray());
+        }
+        return value instanceof BigDecimal number ? number.toPlainString() : String.valueOf(value);
+    }
+
+    /** Returns the texts that a user's {@code key} may stand for. Binlogs hold UUIDs and IP addresses as bytes. */
+    static List<String> spellings(String key) {
+        String uuids = UUID_TEXT
+                .matcher(key)
+                .replaceAll(found -> text(Bytes.hex(found.group().replace("-", ""))));
+        String addresses =
+                Stream.of(uuids.split(",", -1)).map(RowKeys::addressAsBytes).collect(Collectors.joining(","));
+        return Stream.of(key, uuids, addresses).distinct().toList();
+    }
+
+    private static String addressAsBytes(String value) {
+        byte[] address = NetUtil.createByteArrayFromIpAddressString(value);
+        return address == null ? value : text(Bytes.of(address));
+    }
+}

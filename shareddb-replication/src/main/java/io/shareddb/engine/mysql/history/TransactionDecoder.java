@@ -1,0 +1,153 @@
+package io.shareddb.engine.mysql.history;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.history.TransactionOverview.LoggedStatement;
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.protocol.binlog.Checksum;
+import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.binlog.QueryEvent;
+import io.shareddb.protocol.binlog.row.RowsEvent;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.wire.Bytes;
+import io.shareddb.protocol.wire.MalformedPacketException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the events of transactions. Stateless; reads files. */
+public final class TransactionDecoder {
+    private static final int LONGEST_STATEMENT = 10_000;
+
+    private static final int OBJECT_BYTES = 32;
+    private static final Set<String> FRAME = Set.of("BEGIN", "COMMIT");
+
+    /** MariaDB logs passwords as they were typed. Everything behind the word that announces one is left out. */
+    private static final Pattern CREDENTIALS =
+            Pattern.compile("(?is)(IDENTIFIED\\b(?!`)|\\bSET\\s+PASSWORD\\b|(?:PASSWORD|CONNECTION)(?=\\s*[=('\"])).*");
+
+    private TransactionDecoder() {}
+
+    /**
+     * In short.
+     *
+     * @param maxBytes how much of it is looked at
+     */
+    public static TransactionOverview overview(TransactionRecord transaction, long maxBytes) {
+        return new TransactionScan(transaction).read(maxBytes);
+    }
+
+    /**
+     * Its rows in order.
+     *
+     * @param skip how many are passed over
+     * @param limit how many are returned at most
+     * @param maxBytes of the heap that they may take, roughly; fewer rows are returned instead
+     */
+    public static List<RowChange> changes(TransactionRecord transaction, long skip, int limit, long maxBytes) {
+        List<RowChange> changes = new ArrayList<>();
+
+        read(transaction, Long.MAX_VALUE, new Listener() {
+            private long seen;
+            private long bytes;
+
+            @Override
+            public void row(TableMapEvent table, RowsEvent.Change change) {
+                if (seen++ >= skip && !enough()) {
+                    bytes += heapBytes(change.before()) + heapBytes(change.after());
+                    changes.add(new RowChange(table, change));
+                }
+            }
+
+            @Override
+            public boolean enough() {
+                return changes.size() >= limit || bytes > maxBytes;
+            }
+        });
+        return changes;
+    }
+
+    static long heapBytes(@Nullable List<@Nullable Object> row) {
+        if (row == null) {
+            return 0;
+        }
+        long bytes = OBJECT_BYTES * (2L + row.size());
+        for (Object value : row) {
+            bytes += value instanceof Bytes binary ? binary.length() : value instanceof String text ? text.length() : 0;
+        }
+        return bytes;
+    }
+
+    /** Hears what a transaction did. */
+    public interface Listener {
+        void row(TableMapEvent table, RowsEvent.Change change);
+
+        /** How the rows of {@code logged} are decoded. */
+        default TableMapEvent decodeAs(TableMapEvent logged) {
+            return logged;
+        }
+
+        /** The following rows were written with or without {@code foreign_key_checks}. */
+        default void foreignKeyChecks(boolean on) {}
+
+        /** A statement that was logged as text. */
+        default void statement(LoggedStatement statement) {}
+
+        /** Whether the rest does not matter; asked after each event. */
+        default boolean enough() {
+            return false;
+        }
+    }
+
+    /**
+     * Reads {@code transaction} until it ends or {@code listener} has enough.
+     *
+     * @return whether it was read to its end; it is not if it has a row of more than 4 MB
+     * @throws MalformedPacketException if its events are of a form that this version does not know
+     */
+    public static boolean read(TransactionRecord transaction, long maxBytes, Listener listener) {
+        EventReader events = new EventReader(transaction);
+        Map<Long, TableMapEvent> tables = new HashMap<>();
+        for (ByteBuf event = events.next(); event != null; event = events.next()) {
+            int type = EventHeader.type(event);
+            if (type == EventType.TABLE_MAP) {
+                TableMapEvent table = TableMapEvent.read(event, Checksum.CRC32);
+                tables.put(table.tableId(), listener.decodeAs(table));
+            } else if (type == EventType.QUERY) {
+                statement(event, listener::statement);
+            } else if (RowsEvent.kind(type) != null) {
+                TableMapEvent table = tables.get(RowsEvent.tableId(event, Checksum.CRC32));
+                if (table == null) {
+                    throw new MalformedPacketException("rows without a table map event");
+                }
+                listener.foreignKeyChecks(RowsEvent.checksForeignKeys(event, Checksum.CRC32));
+                RowsEvent.read(event, Checksum.CRC32, table, change -> listener.row(table, change));
+            }
+            if (listener.enough() || events.read() > maxBytes) {
+                break;
+            }
+        }
+        return events.atEnd();
+    }
+
+    /** {@code sql} up to the first word that announces a password. */
+    public static String withoutCredentials(String sql) {
+        return CREDENTIALS.matcher(sql).replaceFirst("$1 …");
+    }
+
+    static void statement(ByteBuf event, Consumer<LoggedStatement> statements) {
+        QueryEvent query = QueryEvent.read(event, Checksum.CRC32);
+        String text = withoutCredentials(query.text().toString(StandardCharsets.UTF_8));
+        if (!FRAME.contains(text) && !text.startsWith("SAVEPOINT ")) {
+            statements.accept(new LoggedStatement(
+                    query.database(),
+                    text.length() > LONGEST_STATEMENT ? text.substring(0, LONGEST_STATEMENT) + " …" : text));
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.shareddb.engine.mysql.history;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.history.TransactionOverview.LoggedStatement;
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.protocol.binlog.Checksum;
+import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.binlog.QueryEvent;
+import io.shareddb.protocol.binlog.row.RowsEvent;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.wire.MalformedPacketException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One pass over a transaction that decodes no more than keys. Rows that are too large, or of an unknown form, are
+ * passed over. One thread; reads files.
+ */
+final class TransactionScan {
+    private static final int MOST_STATEMENTS = 20;
+
+    private final TransactionRecord transaction;
+    private final Map<Long, TableMapEvent> tables = new HashMap<>();
+    private final Map<String, TableCounts> counts = new LinkedHashMap<>();
+    private final List<LoggedStatement> statements = new ArrayList<>();
+    private Optional<CommitMarker> marker = Optional.empty();
+    private boolean passedOver;
+
+    /** Hears the keys of changed rows. */
+    interface Keys {
+        /** Whether those of {@code table} are wanted. Asked for each event. */
+        boolean wanted(String table);
+
+        /** A row had or has this key. {@code event} holds the row, and stays the caller's. */
+        default void key(String key, TableMapEvent table, ByteBuf event) {}
+
+        /** Whether the rest does not matter. */
+        default boolean enough() {
+            return false;
+        }
+    }
+
+    TransactionScan(TransactionRecord transaction) {
+        this.transaction = transaction;
+    }
+
+    /** Reads about {@code maxBytes} at most. */
+    TransactionOverview read(long maxBytes) {
+        return read(maxBytes, table -> false);
+    }
+
+    TransactionOverview read(long maxBytes, Keys keys) {
+        EventReader events = new EventReader(transaction);
+        while (!events.atEnd() && events.read() <= maxBytes && !keys.enough()) {
+            ByteBuf event = events.next();
+            if (event != null) {
+                read(event, keys);
+            } else if (!events.atEnd()) {
+                events.skip();
+                passOver();
+            }
+        }
+
+        return new TransactionOverview(
+                transaction.seq(),
+                transaction.timestampMillis(),
+                transaction.gtid().text(),
+                transaction.eventBytes(),
+                List.copyOf(counts.values()),
+                statements,
+                events.atEnd() && !passedOver);
+    }
+
+    private void read(ByteBuf event, Keys keys) {
+        int type = EventHeader.type(event);
+        if (type == EventType.QUERY) {
+            statement(event);
+            return;
+        }
+        RowsEvent.Kind kind = RowsEvent.kind(type);
+        try {
+            if (type == EventType.TABLE_MAP) {
+                TableMapEvent table = TableMapEvent.read(event, Checksum.CRC32);
+                tables.put(table.tableId(), table);
+            } else if (kind != null) {
+                rows(event, kind, keys);
+            }
+        } catch (MalformedPacketException | IndexOutOfBoundsException | NumberFormatException e) {
+            passOver();
+        }
+    }
+
+    /** The rows may be of any table that was named. */
+    private void passOver() {
+        passedOver = true;
+        tables.values().forEach(table -> counts.putIfAbsent(table.name(), new TableCounts(table.name(), 0, 0, 0)));
+    }
+
+    /** The marker that it was committed with, once it is read to its end. */
+    Optional<CommitMarker> marker() {
+        return marker;
+    }
+
+    private void statement(ByteBuf event) {
+        String text = QueryEvent.read(event, Checksum.CRC32).text().toString(StandardCharsets.ISO_8859_1);
+        if (!text.equals("COMMIT")) {
+            marker = CommitMarker.in(text); // one that a ROLLBACK follows does not count
+        }
+        if (statements.size() < MOST_STATEMENTS) {
+            TransactionDecoder.statement(event, statements::add);
+        }
+    }
+
+    private void rows(ByteBuf event, RowsEvent.Kind kind, Keys keys) {
+        TableMapEvent table = tables.get(RowsEvent.tableId(event, Checksum.CRC32));
+        if (table == null) {
+            throw new MalformedPacketException("rows without a table map event");
+        }
+        String name = table.name();
+        BitSet wanted = new BitSet();
+        if (keys.wanted(name)) {
+            table.key().forEach(wanted::set);
+        }
+        int rows = RowsEvent.read(event, Checksum.CRC32, table, wanted::get, change -> {
+            if (!wanted.isEmpty()) {
+                keysOf(table, change).forEach(key -> keys.key(key, table, event));
+            }
+        });
+        counts.merge(name, TableCounts.of(name, kind, rows), TableCounts::plus);
+    }
+
+    /** One key, or two if an update has changed it. */
+    static List<String> keysOf(TableMapEvent table, RowsEvent.Change change) {
+        List<@Nullable Object> before = change.before();
+        List<@Nullable Object> after = change.after();
+        String first = RowKeys.text(table, Objects.requireNonNull(before == null ? after : before));
+        String second = before == null || after == null ? first : RowKeys.text(table, after);
+        return first.equals(second) ? List.of(first) : List.of(first, second);
+    }
+}

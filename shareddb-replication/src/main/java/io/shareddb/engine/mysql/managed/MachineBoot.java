@@ -1,0 +1,32 @@
+package io.shareddb.engine.mysql.managed;
+
+import io.shareddb.log.io.FailureText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Identifies the present boot of the machine. Stateless. */
+public final class MachineBoot {
+    private static final Logger log = LoggerFactory.getLogger(MachineBoot.class);
+
+    /** The kernel generates it at each boot; see {@code random(4)}. A container sees the id of its host. */
+    private static final String BOOT_ID = "/proc/sys/kernel/random/boot_id";
+
+    private MachineBoot() {}
+
+    /**
+     * Returns the id, or an empty text if there is none. The system property {@code shareddb.bootIdFile} may name its
+     * file.
+     */
+    public static String id() {
+        try {
+            return Files.readString(Path.of(System.getProperty("shareddb.bootIdFile", BOOT_ID)))
+                    .strip();
+        } catch (IOException e) {
+            log.info("the system has no boot id, so the leader's engine syncs each commit: {}", FailureText.of(e));
+            return "";
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.shareddb.engine.mysql.managed;
+
+import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.Folders;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the files of an engine that a loss of power may have damaged. InnoDB recovers its own files, but engines sync
+ * neither {@code db.opt} nor tables without transactions. Not thread-safe.
+ *
+ * <p>A marker holds the id of the boot in which the engine runs, and a graceful stop deletes it. A marker of another
+ * boot therefore means that the machine went down under the engine.
+ */
+final class PowerLossCheck {
+    private static final Set<String> SYSTEM_DATABASES = Set.of("mysql", "sys", "performance_schema");
+    private static final Pattern DEFINITION = Pattern.compile("db\\.opt|.*\\.(frm|TRG|TRN|par)");
+    private static final Pattern UNSYNCED_ROWS = Pattern.compile(".*\\.(MYD|MAD|CSV|ARZ)");
+
+    private static final Duration TIMESTAMP_RESOLUTION = Duration.ofSeconds(2);
+
+    private final Path marker;
+    private final Path definitionMarker;
+    private final Path data;
+    private final String boot;
+
+    PowerLossCheck(Path marker, Path data, String boot) {
+        this.marker = marker;
+        this.definitionMarker = marker.resolveSibling(marker.getFileName() + ".definition");
+        this.data = data;
+        this.boot = boot;
+    }
+
+    /** Returns why the data cannot be trusted. The answer stays the same across starts until {@link #trust}. */
+    Optional<String> beforeStart() throws IOException {
+        boolean powerLost = Files.exists(marker) && !Files.readString(marker).equals(boot);
+        Optional<String> damage = powerLost ? findDamage() : Optional.empty();
+        if (damage.isEmpty()) {
+            DurableFiles.write(marker, boot);
+        }
+        return damage.map(found -> "the machine lost power, and " + found);
+    }
+
+    /**
+     * Notes that the applier may execute DDL from now on. MariaDB commits DDL and the applier's position separately, so
+     * a loss of power may keep either one without the other until {@link #syncDefinitions}.
+     */
+    void beforeDefinition() throws IOException {
+        if (Files.notExists(definitionMarker)) {
+            DurableFiles.write(definitionMarker, boot);
+        }
+    }
+
+    boolean hasUnsyncedDefinitions() {
+        return Files.exists(definitionMarker);
+    }
+
+    /** Makes the DDL that the applier has finished durable, together with the position in InnoDB's redo log. */
+    void syncDefinitions() throws IOException {
+        if (Files.notExists(definitionMarker)) {
+            return;
+        }
+        Instant since = Files.getLastModifiedTime(definitionMarker).toInstant().minus(TIMESTAMP_RESOLUTION);
+        try (DirectoryStream<Path> databases = Files.newDirectoryStream(data, Files::isDirectory)) {
+            for (Path database : databases) {
+                syncIfChanged(database.resolve("db.opt"), since);
+                syncIfChanged(database, since);
+            }
+        }
+        syncIfChanged(data.resolve("ib_logfile0"), Instant.MIN);
+        Folders.force(data);
+        Files.deleteIfExists(definitionMarker); // a marker that comes back only causes a needless rebuild
+    }
+
+    private static void syncIfChanged(Path path, Instant since) throws IOException {
+        try {
+            if (Files.getLastModifiedTime(path).toInstant().isAfter(since)) {
+                Folders.force(path);
+            }
+        } catch (NoSuchFileException e) {
+            // MySQL has neither of the two files.
+        }
+    }
+
+    /** Notes that the present data, which the caller has synced, is valid in this boot. */
+    void trust() throws IOException {
+        Files.deleteIfExists(definitionMarker);
+        DurableFiles.write(marker, boot);
+    }
+
+    /** Makes the files of the stopped engine durable, so that the machine may be restarted. */
+    void afterStop() throws IOException {
+        Folders.writeThrough(data);
+        Files.deleteIfExists(definitionMarker);
+        Files.deleteIfExists(marker);
+        Folders.force(marker.resolveSibling(""));
+    }
+
+    private Optional<String> findDamage() throws IOException {
+        if (Files.exists(definitionMarker)) {
+            return Optional.of("the engine had not yet synced a schema change");
+        }
+        try (DirectoryStream<Path> databases = Files.newDirectoryStream(data, Files::isDirectory)) {
+            for (Path database : databases) {
+                Optional<String> damage =
+                        SYSTEM_DATABASES.contains(database.getFileName().toString())
+                                ? Optional.empty()
+                                : findDamage(database);
+                if (damage.isPresent()) {
+                    return damage;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> findDamage(Path database) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(database)) {
+            for (Path file : files) {
+                String name = file.getFileName().toString();
+                if (UNSYNCED_ROWS.matcher(name).matches()) {
+                    return Optional.of("the engine does not sync " + data.relativize(file));
+                }
+                if (DEFINITION.matcher(name).matches() && isBlank(file)) {
+                    return Optional.of(data.relativize(file) + " has lost its content");
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A file whose content never reached the disk is empty on ext4, and may consist of zeros on XFS. */
+    private static boolean isBlank(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            for (byte octet : in.readNBytes(Long.BYTES)) {
+                if (octet != 0) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+}

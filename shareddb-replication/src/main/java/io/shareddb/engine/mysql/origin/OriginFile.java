@@ -1,0 +1,140 @@
+package io.shareddb.engine.mysql.origin;
+
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+
+/**
+ * A file of origins: frames that are appended and never synced. It ends at the first frame that is not intact.
+ * Stateless.
+ *
+ * <pre>
+ * frame:  int length | int CRC32C | groups
+ * group:  UTF account, address, program | byte n | n UTF statements | short m | m short (seq - base)
+ * </pre>
+ */
+final class OriginFile {
+    /** How many sequence numbers a file covers. */
+    static final int SPAN = 1 << 14;
+
+    private static final int HEAD_BYTES = 8;
+    private static final int FULL_FRAME_BYTES = 64 << 10;
+    private static final int MAX_FRAME_BYTES = 1 << 20;
+
+    private OriginFile() {}
+
+    /** The lowest sequence number of the file that has {@code seq}. */
+    static long base(long seq) {
+        return seq - seq % SPAN;
+    }
+
+    /**
+     * Writes {@code groups} behind the first {@code intactBytes}.
+     *
+     * @return the new length
+     */
+    static long append(Path file, long intactBytes, Map<Origin, List<Long>> groups) throws IOException {
+        try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+            out.setLength(intactBytes);
+            out.seek(intactBytes);
+            Iterator<Map.Entry<Origin, List<Long>>> rest = groups.entrySet().iterator();
+            while (rest.hasNext()) {
+                ByteArrayOutputStream frame = new ByteArrayOutputStream();
+                while (rest.hasNext() && frame.size() < FULL_FRAME_BYTES) {
+                    Map.Entry<Origin, List<Long>> group = rest.next();
+                    writeGroup(new DataOutputStream(frame), group.getKey(), group.getValue());
+                }
+                byte[] body = frame.toByteArray();
+                out.write(ByteBuffer.allocate(HEAD_BYTES + body.length)
+                        .putInt(body.length)
+                        .putInt(checksum(body))
+                        .put(body)
+                        .array());
+            }
+            return out.getFilePointer();
+        }
+    }
+
+    private static void writeGroup(DataOutput out, Origin origin, List<Long> seqs) throws IOException {
+        out.writeUTF(origin.account());
+        out.writeUTF(origin.address());
+        out.writeUTF(origin.program());
+        out.writeByte(origin.statements().size());
+        for (String statement : origin.statements()) {
+            out.writeUTF(statement);
+        }
+        out.writeShort(seqs.size());
+        for (long seq : seqs) {
+            out.writeShort((int) (seq % SPAN));
+        }
+    }
+
+    /**
+     * Tells {@code found} of each transaction with a {@code wanted} origin, in no order.
+     *
+     * @return how many bytes are intact
+     */
+    static long read(Path file, long base, Predicate<Origin> wanted, BiConsumer<Long, Origin> found)
+            throws IOException {
+        long intact = 0;
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+            for (int length = in.readInt(); length > 0 && length <= MAX_FRAME_BYTES; length = in.readInt()) {
+                int expected = in.readInt();
+                byte[] body = in.readNBytes(length);
+                if (body.length < length || checksum(body) != expected) {
+                    break;
+                }
+                DataInputStream groups = new DataInputStream(new ByteArrayInputStream(body));
+                while (groups.available() > 0) {
+                    readGroup(groups, base, wanted, found);
+                }
+                intact += HEAD_BYTES + length;
+            }
+            return intact;
+        } catch (EOFException | NoSuchFileException end) {
+            return intact;
+        }
+    }
+
+    private static void readGroup(
+            DataInputStream in, long base, Predicate<Origin> wanted, BiConsumer<Long, Origin> found)
+            throws IOException {
+        String account = in.readUTF();
+        String address = in.readUTF();
+        String program = in.readUTF();
+        List<String> statements = new ArrayList<>();
+        for (int left = in.readUnsignedByte(); left > 0; left--) {
+            statements.add(in.readUTF());
+        }
+        Origin origin = new Origin(account, address, program, statements);
+        ByteBuffer offsets = ByteBuffer.wrap(in.readNBytes(in.readUnsignedShort() * Short.BYTES));
+        if (wanted.test(origin)) {
+            while (offsets.hasRemaining()) {
+                found.accept(base + offsets.getShort(), origin);
+            }
+        }
+    }
+
+    private static int checksum(byte[] body) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(body);
+        return (int) checksum.getValue();
+    }
+}

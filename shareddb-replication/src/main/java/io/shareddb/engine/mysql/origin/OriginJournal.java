@@ -1,0 +1,151 @@
+package io.shareddb.engine.mysql.origin;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The origins of the commits that this node took. Thread-safe; all but {@link #record} blocks. */
+public final class OriginJournal {
+    private static final long MAX_WAITING_BYTES = 4 << 20;
+    private static final int ENTRY_BYTES = 64;
+    private static final Pattern NAME = Pattern.compile("(\\d{1,18})\\.origins");
+
+    private final Path directory;
+    private final Queue<Entry> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicLong waitingBytes = new AtomicLong();
+
+    /** The intact bytes of each file by its base; negative until it is read. */
+    private final NavigableMap<Long, Long> files = new ConcurrentSkipListMap<>();
+
+    private record Entry(long seq, Origin origin) {
+        long bytes() {
+            long bytes = ENTRY_BYTES;
+            for (String statement : origin.statements()) {
+                bytes += ENTRY_BYTES + statement.length();
+            }
+            return bytes;
+        }
+    }
+
+    /**
+     * Transactions of an account.
+     *
+     * @param seqs the newest first
+     * @param before older ones than this were not looked at; 0 if all were
+     */
+    public record Matches(List<Long> seqs, long before) {}
+
+    /** Lists the files in {@code directory}, which must be deleted whenever the log is replaced. */
+    public OriginJournal(Path directory) throws IOException {
+        this.directory = directory;
+        if (Files.isDirectory(directory)) {
+            try (Stream<Path> listed = Files.list(directory)) {
+                listed.map(file -> NAME.matcher(file.getFileName().toString()))
+                        .filter(Matcher::matches)
+                        .forEach(name -> files.put(Long.parseLong(name.group(1)), -1L));
+            }
+        }
+    }
+
+    /** Keeps it for the next {@link #flush}. It is dropped if too much waits: no commit waits for this disk. */
+    public void record(long seq, Origin origin) {
+        if (waitingBytes.get() < MAX_WAITING_BYTES) {
+            Entry entry = new Entry(seq, origin);
+            waitingBytes.addAndGet(entry.bytes());
+            waiting.add(entry);
+        }
+    }
+
+    /** Writes what was recorded. */
+    public synchronized void flush() throws IOException {
+        Map<Long, Map<Origin, List<Long>>> byFile = new HashMap<>();
+        long bytes = 0;
+        for (Entry entry = waiting.poll(); entry != null; entry = waiting.poll()) {
+            bytes += entry.bytes();
+            byFile.computeIfAbsent(OriginFile.base(entry.seq()), base -> new HashMap<>())
+                    .computeIfAbsent(entry.origin(), origin -> new ArrayList<>())
+                    .add(entry.seq());
+        }
+        waitingBytes.addAndGet(-bytes);
+        for (Map.Entry<Long, Map<Origin, List<Long>>> part : byFile.entrySet()) {
+            long base = part.getKey();
+            long intact = files.getOrDefault(base, -1L);
+            if (intact < 0) {
+                Files.createDirectories(directory);
+                intact = OriginFile.read(file(base), base, origin -> false, (seq, origin) -> {});
+            }
+            files.put(base, OriginFile.append(file(base), intact, part.getValue()));
+        }
+    }
+
+    /** Deletes the files that hold only older transactions than {@code seq}. */
+    public synchronized void dropBefore(long seq) throws IOException {
+        for (long base : files.headMap(OriginFile.base(seq)).keySet()) {
+            Files.deleteIfExists(file(base));
+            files.remove(base);
+        }
+    }
+
+    /** The origins of those of {@code seqs} that it has, with or without their statements. */
+    public Map<Long, Origin> find(Set<Long> seqs, boolean withStatements) throws IOException {
+        flush();
+        Map<Long, Origin> found = new HashMap<>();
+        for (long base : seqs.stream()
+                .map(OriginFile::base)
+                .distinct()
+                .filter(files::containsKey)
+                .toList()) {
+            OriginFile.read(file(base), base, origin -> true, (seq, origin) -> {
+                if (seqs.contains(seq)) {
+                    found.put(
+                            seq,
+                            withStatements
+                                    ? origin
+                                    : new Origin(origin.account(), origin.address(), origin.program(), List.of()));
+                }
+            });
+        }
+        return found;
+    }
+
+    /** The newest transactions of {@code account} that are older than {@code before}, as far as the time allows. */
+    public Matches madeBy(String account, long before, int limit, Duration patience) throws IOException {
+        flush();
+        long deadline = System.nanoTime() + patience.toNanos();
+        List<Long> found = new ArrayList<>();
+        for (long base : files.headMap(before, false).descendingKeySet()) {
+            OriginFile.read(file(base), base, origin -> origin.account().equals(account), (seq, origin) -> {
+                if (seq < before) {
+                    found.add(seq);
+                }
+            });
+            found.sort(Comparator.reverseOrder());
+            if (found.size() >= limit) {
+                return new Matches(List.copyOf(found.subList(0, limit)), found.get(limit - 1));
+            }
+            if (System.nanoTime() - deadline > 0) {
+                return new Matches(found, base);
+            }
+        }
+        return new Matches(found, 0);
+    }
+
+    private Path file(long base) {
+        return directory.resolve(base + ".origins");
+    }
+}

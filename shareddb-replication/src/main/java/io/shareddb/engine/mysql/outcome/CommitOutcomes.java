@@ -1,0 +1,150 @@
+package io.shareddb.engine.mysql.outcome;
+
+import io.shareddb.engine.mysql.history.CommitMarker;
+import io.shareddb.engine.mysql.history.TransactionHistory;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.LogArchive;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Issues tokens on the leader, and answers for those of any leader. Thread-safe; does not block.
+ *
+ * <p>A transaction is committed if the log has its {@link CommitMarker}. It is rolled back if the log does not, and it
+ * can no longer get there: it is of an earlier {@link Opening}, or its session here has ended it, or it is revoked
+ * before its {@code COMMIT} is sent. That is settled before the log is searched.
+ */
+public final class CommitOutcomes {
+    private static final Logger log = LoggerFactory.getLogger(CommitOutcomes.class);
+    private static final int MARKER_BYTES = 16;
+    private static final int MOST_TRACKED = 20_000;
+    private static final int MOST_SEARCHES = 1_000;
+    private static final int BARRIER_SECONDS = 2;
+
+    private final NodeId own;
+    private final LogArchive archive;
+    private final TransactionHistory history;
+    private final Leader leader;
+    private final Executor readers;
+    private final SecureRandom random = new SecureRandom();
+    private final Map<TransactionToken, TrackedTransaction> tracked = new ConcurrentHashMap<>();
+
+    /** Where searches go on whose time was up. */
+    private final Map<TransactionToken, Long> searches = new ConcurrentHashMap<>();
+
+    /**
+     * This node as the leader. Nothing blocks.
+     *
+     * @param writableEpoch the epoch in which it takes writes; 0 while it does not
+     * @param readBarrier the end of the history, once a majority has confirmed that it leads
+     */
+    public record Leader(LongSupplier writableEpoch, Supplier<CompletionStage<Long>> readBarrier) {}
+
+    /** The threads of {@code readers} read the log, and must not be interrupted. */
+    public CommitOutcomes(NodeId own, LogArchive archive, TransactionHistory history, Leader leader, Executor readers) {
+        this.own = own;
+        this.archive = archive;
+        this.history = history;
+        this.leader = leader;
+        this.readers = readers;
+    }
+
+    /**
+     * Gives a token to a transaction that is open on this node's engine.
+     *
+     * @param epoch in which it began
+     * @param rollBack called on any thread if it is revoked; must not block
+     * @return empty if too many are undecided
+     */
+    public Optional<TrackedTransaction> track(long epoch, Consumer<TrackedTransaction> rollBack) {
+        if (tracked.size() >= MOST_TRACKED) {
+            writable().ifPresent(opening -> tracked.values().forEach(transaction -> transaction.expire(opening)));
+            return Optional.empty();
+        }
+        byte[] id = new byte[MARKER_BYTES];
+        random.nextBytes(id);
+        TransactionToken token = TransactionToken.of(
+                own, epoch, history.last(), new CommitMarker(HexFormat.of().formatHex(id)));
+        TrackedTransaction transaction = new TrackedTransaction(token, archive, rollBack, () -> tracked.remove(token));
+        tracked.put(token, transaction);
+        return Optional.of(transaction);
+    }
+
+    private Optional<Opening> writable() {
+        Opening opening = Opening.now(archive); // first: the role is closed before the next one opens
+        return Optional.of(opening)
+                .filter(open -> open.epoch() > 0
+                        && open.epoch() == leader.writableEpoch().getAsLong());
+    }
+
+    /**
+     * What became of the transaction. One that is still open is rolled back, so that the answer stays true.
+     *
+     * @return never fails; completes on any thread
+     */
+    public CompletionStage<CommitOutcome> resolve(TransactionToken token) {
+        Opening opening = writable().orElse(null);
+        if (opening == null) {
+            return CompletableFuture.completedFuture(CommitOutcome.pending("the leader is changing"));
+        }
+        TrackedTransaction transaction = tracked.get(token);
+        if (transaction != null) {
+            transaction.expire(opening);
+        }
+        boolean decided = token.epoch() <= opening.epoch() && (transaction == null || transaction.revoke());
+        return leader.readBarrier()
+                .get()
+                .toCompletableFuture()
+                .orTimeout(BARRIER_SECONDS, TimeUnit.SECONDS)
+                .thenApplyAsync(end -> search(token, end, decided), readers)
+                .exceptionally(failure -> {
+                    log.debug("no outcome of a transaction after {}: {}", token.afterSeq(), failure.toString());
+                    return CommitOutcome.pending("the leader is busy, has no quorum, or cannot read its Raft log");
+                });
+    }
+
+    private CommitOutcome search(TransactionToken token, long end, boolean decided) {
+        if (archive.leaderOf(token.epoch()).filter(token::isFrom).isEmpty() || token.afterSeq() > end) {
+            return CommitOutcome.unknown(
+                    "the commit token is damaged, belongs to another cluster, or is older than the Raft log");
+        }
+        long oldest = history.first();
+        long from = Math.max(oldest, Objects.requireNonNullElse(searches.remove(token), token.afterSeq() + 1));
+        TransactionHistory.MarkerSearch search;
+        try {
+            search = history.findMarker(token.marker(), from, end);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return CommitOutcome.pending("the leader is stopping");
+        }
+        if (search.found()) {
+            return CommitOutcome.committed(search.seq());
+        }
+        if (search.seq() <= end) {
+            if (searches.size() >= MOST_SEARCHES) {
+                searches.clear();
+            }
+            searches.put(token, search.seq());
+            return CommitOutcome.pending(
+                    "the Raft log has been searched up to transaction " + search.seq() + " of " + end);
+        }
+        if (token.afterSeq() + 1 < oldest) {
+            return CommitOutcome.unknown(
+                    "the commit token is older than the Raft log, which starts at transaction " + oldest);
+        }
+        return decided ? CommitOutcome.ROLLED_BACK : CommitOutcome.pending("the engine has not answered the COMMIT");
+    }
+}

@@ -1,0 +1,51 @@
+package io.shareddb.engine.mysql.outcome;
+
+import io.shareddb.engine.mysql.history.CommitMarker;
+import io.shareddb.log.NodeId;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+
+/**
+ * Names a transaction before it is committed.
+ *
+ * @param epoch in which it was issued
+ * @param afterSeq the end of the history then
+ * @param marker random
+ * @param checksum of these and of the epoch's leader, so that a damaged or foreign token is not taken for a rollback
+ */
+public record TransactionToken(long epoch, long afterSeq, CommitMarker marker, int checksum) {
+    private static final Pattern FORM = Pattern.compile("(\\d{1,18})-(\\d{1,18})-([0-9a-f]{32})-([0-9a-f]{8})");
+
+    static TransactionToken of(NodeId leader, long epoch, long afterSeq, CommitMarker marker) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(
+                (leader.value() + "-" + epoch + "-" + afterSeq + "-" + marker.id()).getBytes(StandardCharsets.UTF_8));
+        return new TransactionToken(epoch, afterSeq, marker, (int) checksum.getValue());
+    }
+
+    /** Empty if {@code text} has another form. */
+    public static Optional<TransactionToken> parse(String text) {
+        Matcher parts = FORM.matcher(text);
+        if (!parts.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(new TransactionToken(
+                Long.parseLong(parts.group(1)),
+                Long.parseLong(parts.group(2)),
+                new CommitMarker(parts.group(3)),
+                HexFormat.fromHexDigits(parts.group(4))));
+    }
+
+    boolean isFrom(NodeId leader) {
+        return equals(of(leader, epoch, afterSeq, marker));
+    }
+
+    /** As clients get it. */
+    public String text() {
+        return epoch + "-" + afterSeq + "-" + marker.id() + "-" + HexFormat.of().toHexDigits(checksum);
+    }
+}

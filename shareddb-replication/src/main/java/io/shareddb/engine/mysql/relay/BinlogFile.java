@@ -1,0 +1,31 @@
+package io.shareddb.engine.mysql.relay;
+
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Names of the binlog files that external readers see. No such file is stored. A name holds the sequence number of
+ * the file's first transaction, and a position counts the log's bytes from there. So every sequence number names a
+ * file, and a file with a position means the same on every node. Stateless.
+ */
+public final class BinlogFile {
+    /** The position of a file's first transaction. */
+    public static final int START = 4;
+
+    private static final Pattern NAME = Pattern.compile("shareddb\\.(\\d{1,18})");
+
+    private BinlogFile() {}
+
+    /** Of the file that begins with transaction {@code seq}. */
+    public static String name(long seq) {
+        return String.format(Locale.ROOT, "shareddb.%012d", seq);
+    }
+
+    /** The first transaction of a file; empty if that is no name of ours. */
+    static OptionalLong firstSeq(String name) {
+        Matcher matcher = NAME.matcher(name);
+        return matcher.matches() ? OptionalLong.of(Long.parseLong(matcher.group(1))) : OptionalLong.empty();
+    }
+}

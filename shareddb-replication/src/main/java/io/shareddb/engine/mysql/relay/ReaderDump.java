@@ -1,0 +1,109 @@
+package io.shareddb.engine.mysql.relay;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.shareddb.engine.mysql.changes.ArchiveTail;
+import io.shareddb.engine.mysql.flavor.RelayDialect;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.protocol.capability.ServerStatus;
+import io.shareddb.protocol.packet.EofPacket;
+import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.protocol.wire.MalformedPacketException;
+import io.shareddb.protocol.wire.Payload;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers the dump command of a reader outside the cluster, and then closes its connection. Needs a thread of its own,
+ * which must never be interrupted; closing the channel ends it.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+public final class ReaderDump implements Runnable {
+    private static final Logger log = LoggerFactory.getLogger(ReaderDump.class);
+    private static final int MAX_UNSENT_BYTES = 640 << 10;
+
+    private final LogArchive archive;
+    private final RelayDialect dialect;
+    private final Channel channel;
+    private final ReaderRequest request;
+    private final boolean accounts;
+
+    /**
+     * Of an archive that has an epoch.
+     *
+     * @param channel takes bytes of packets; nobody else writes to it any more
+     * @param accounts whether the reader may see statements about accounts, which hold passwords
+     */
+    public ReaderDump(
+            LogArchive archive, RelayDialect dialect, Channel channel, ReaderRequest request, boolean accounts) {
+        this.archive = archive;
+        this.dialect = dialect;
+        this.channel = channel;
+        this.request = request;
+        this.accounts = accounts;
+    }
+
+    @Override
+    public void run() {
+        try (PacketStream out = new PacketStream(new WriteWindow(channel, MAX_UNSENT_BYTES), channel.alloc())) {
+            ByteBuf last = Unpooled.buffer();
+            answer(out).write(last);
+            out.begin(last.readableBytes());
+            out.write(last);
+            out.flush();
+        } catch (IOException | InterruptedException e) {
+            log.debug("binlog reader {} is gone", channel.remoteAddress(), e);
+        } catch (RuntimeException e) { // retention has overtaken it, for one; it hears why when it comes back
+            log.warn("disconnecting binlog reader {}: {}", channel.remoteAddress(), FailureText.of(e));
+        } finally {
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    /** Returns the payload that ends the stream. */
+    private Payload answer(PacketStream out) throws IOException, InterruptedException {
+        try {
+            stream(ReaderStart.of(request, archive, dialect), out);
+            return new EofPacket(0, ServerStatus.AUTOCOMMIT);
+        } catch (SqlException e) {
+            return e.error();
+        } catch (MalformedPacketException e) {
+            return ReaderStart.fatal("the next transaction cannot be sent: " + e.getMessage())
+                    .error();
+        }
+    }
+
+    private void stream(ReaderStart start, PacketStream out) throws IOException, InterruptedException {
+        ReaderEvents events = new ReaderEvents(out, archive, dialect, request, start, accounts);
+        long last = request.follow() ? Long.MAX_VALUE : archive.committed().seq();
+        long seq = start.seq() - 1;
+        long beganNanos = System.nanoTime();
+        long sentNanos = beganNanos;
+        try (ArchiveTail tail = new ArchiveTail(archive, start.seq())) {
+            events.open();
+            while (channel.isActive() && (seq < last || events.isSeeking())) {
+                TransactionRecord next = tail.next(out::flush);
+                long now = System.nanoTime();
+                if (next != null) {
+                    events.transaction(next);
+                    seq = next.seq();
+                    sentNanos = now;
+                } else if (!request.heartbeat().isZero()
+                        && now - sentNanos >= request.heartbeat().toNanos() / 2) {
+                    events.heartbeat();
+                    sentNanos = now;
+                }
+                if (events.isSeeking()
+                        && seq >= archive.committed().seq()
+                        && now - beganNanos > ReaderStart.CATCH_UP.toNanos()) {
+                    throw ReaderStart.ahead(archive);
+                }
+            }
+        }
+    }
+}

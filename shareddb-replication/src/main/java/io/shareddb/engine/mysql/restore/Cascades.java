@@ -1,0 +1,65 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.dump.Schema;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.protocol.binlog.row.RowsEvent;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds changes of rows that may have changed others through a foreign key, which the log does not show. Immutable. */
+final class Cascades {
+    private static final String NAME = "`(?:[^`]|``)+`";
+    private static final Pattern REFERENCE =
+            Pattern.compile(" REFERENCES (" + NAME + "\\.)?(" + NAME + ") \\((.*`)\\)(.*)");
+
+    private final Set<String> onDelete = new HashSet<>();
+    private final Map<String, String> onUpdate = new HashMap<>(); // the columns that are referred to
+
+    Cascades(Schema schema) {
+        for (SchemaObject child : schema.objects(SchemaObject.Kind.TABLE)) {
+            REFERENCE.matcher(child.sql()).results().forEach(key -> {
+                String parent = lower(
+                        Objects.requireNonNullElse(key.group(1), Quoting.name(child.database()) + ".") + key.group(2));
+                if (key.group(4).matches(".*ON DELETE (CASCADE|SET).*")) {
+                    onDelete.add(parent);
+                }
+                if (key.group(4).matches(".*ON UPDATE (CASCADE|SET).*")) {
+                    onUpdate.merge(parent, lower(key.group(3)), String::concat);
+                }
+            });
+        }
+    }
+
+    /** The test for changes of one table. */
+    Predicate<RowsEvent.Change> of(TableMapEvent table) {
+        String name = lower(Quoting.name(table.database()) + "." + Quoting.name(table.table()));
+        List<String> columns = LoggedColumns.quotedNames(table);
+        List<Integer> referred = IntStream.range(0, columns.size())
+                .filter(at -> onUpdate.getOrDefault(name, "").contains(lower(columns.get(at))))
+                .boxed()
+                .toList();
+        return change -> {
+            List<@Nullable Object> before = change.before();
+            List<@Nullable Object> after = change.after();
+            if (before == null || after == null) {
+                return after == null && onDelete.contains(name);
+            }
+            return referred.stream().anyMatch(at -> !Objects.equals(before.get(at), after.get(at)));
+        };
+    }
+
+    private static String lower(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+}

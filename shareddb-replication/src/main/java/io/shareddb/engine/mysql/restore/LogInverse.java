@@ -1,0 +1,181 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.dump.Row;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.dump.Spool;
+import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.history.TransactionDecoder;
+import io.shareddb.engine.mysql.history.TransactionOverview;
+import io.shareddb.protocol.auth.Digests;
+import io.shareddb.protocol.binlog.row.RowsEvent;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the first image of each row that transactions change. A before image is what the row was; an after image
+ * means that it did not exist. Anything that leaves doubt ends with {@link NotInvertibleException}. One thread at a time.
+ */
+final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
+    /** Statements that change nothing that a restore would. */
+    private static final Pattern HARMLESS = Pattern.compile(
+            "(?i)(?:(?:CREATE|ALTER|DROP|RENAME) (?:USER|ROLE)|GRANT|REVOKE|SET PASSWORD|FLUSH|ANALYZE|OPTIMIZE)\\s"
+                    + "|CREATE (?:DATABASE IF NOT EXISTS shareddb$|TABLE IF NOT EXISTS shareddb\\.)");
+
+    private final RestorePlan plan;
+    private final Workspace workspace;
+    private final Cascades cascades;
+    private final Spool images; // i32 slot | i32 length | values
+    private final ChangedKeys keys = new ChangedKeys();
+    private final Map<List<String>, Source> sources = new LinkedHashMap<>();
+    private final MessageDigest digest;
+
+    /** A table of the log; {@code restored} is empty outside the scope. */
+    private record Source(Predicate<RowsEvent.Change> cascades, Optional<Restored> restored) {}
+
+    private record Restored(
+            SchemaObject table, int number, PrimaryKey key, LoggedColumns columns, LongStream.Builder offsets) {}
+
+    LogInverse(RestorePlan plan, Workspace workspace) {
+        this.plan = plan;
+        this.workspace = workspace;
+        this.cascades = new Cascades(plan.live());
+        this.images = workspace.spool();
+        this.digest = Digests.newSha256();
+    }
+
+    @Override
+    public TableMapEvent decodeAs(TableMapEvent logged) {
+        return LoggedColumns.raw(logged);
+    }
+
+    @Override
+    public void statement(TransactionOverview.LoggedStatement statement) {
+        if (!HARMLESS.matcher(statement.text()).lookingAt()) {
+            throw new NotInvertibleException("the schema has changed, or logged rows were rolled back");
+        }
+    }
+
+    @Override
+    public void row(TableMapEvent table, RowsEvent.Change change) {
+        Source source = sources.computeIfAbsent(List.of(table.database(), table.table()), name -> source(table));
+        if (source.cascades().test(change)) {
+            throw new NotInvertibleException("a change of " + table.name() + " may have cascaded");
+        }
+        source.restored().ifPresent(restored -> {
+            add(restored, change.before(), true);
+            add(restored, change.after(), false);
+        });
+    }
+
+    private Source source(TableMapEvent logged) {
+        return new Source(
+                cascades.of(logged),
+                plan.affectedTables().stream()
+                        .filter(table -> table.database().equals(logged.database())
+                                && table.name().equals(logged.table()))
+                        .findFirst()
+                        .map(table -> {
+                            PrimaryKey key = PrimaryKey.of(table, plan.live().rows(table))
+                                    .orElseThrow(() ->
+                                            new NotInvertibleException("the " + table.label() + " cannot be patched"));
+                            return new Restored(
+                                    table,
+                                    sources.size(),
+                                    key,
+                                    LoggedColumns.of(table, key.table().columns(), logged),
+                                    LongStream.builder());
+                        }));
+    }
+
+    private void add(Restored table, @Nullable List<@Nullable Object> image, boolean before) {
+        if (image == null) {
+            return;
+        }
+        LoggedColumns columns = table.columns();
+        byte[] values =
+                columns.encode(image, IntStream.range(0, columns.positions().size()));
+        long rowHash = ByteBuffer.wrap(digest.digest(values)).getLong();
+        digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, table.number()));
+        byte[] keyHash = digest.digest(
+                columns.encode(image, table.key().positions().stream().mapToInt(at -> at)));
+        int slot = keys.add(ByteBuffer.wrap(keyHash), rowHash, before);
+        if (slot >= 0) {
+            table.offsets().add(images.size());
+            try {
+                images.write(ByteBuffer.allocate(Long.BYTES)
+                        .putInt(slot)
+                        .putInt(values.length)
+                        .array());
+                images.write(values);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    private List<Restored> restored() {
+        return sources.values().stream()
+                .flatMap(source -> source.restored().stream())
+                .toList();
+    }
+
+    /** Of the tables that have changed so far. */
+    List<SchemaObject> triggers() {
+        return restored().stream()
+                .flatMap(table -> plan.live().triggers(table.table()).stream())
+                .toList();
+    }
+
+    /** Adds the inverse to {@code patch}; once. Examples get their present values from {@code live}. */
+    List<TableChange> addTo(RowPatch patch, BulkConnection live) throws IOException {
+        List<TableChange> changes = new ArrayList<>();
+        for (Restored table : restored()) {
+            workspace.report("undoing the changes to the " + table.table().label());
+            try (RowPatch.Table rows = patch.add(table.key());
+                    Row first = newRow(table);
+                    Row present = newRow(table)) {
+                for (long offset : table.offsets().build().toArray()) {
+                    InputStream in = images.read(offset);
+                    ByteBuffer head = ByteBuffer.wrap(in.readNBytes(Long.BYTES));
+                    int slot = head.getInt();
+                    if (keys.differs(slot)) {
+                        LoggedColumns.decode(in.readNBytes(head.getInt()), first);
+                        boolean found = rows.wantsExample() && lookUp(live, table.key(), first, present);
+                        rows.differ(keys.direction(slot), found ? present : first, first);
+                    }
+                }
+                changes.add(rows.finish());
+            }
+        }
+        return changes.stream().filter(change -> change.rows() > 0).toList();
+    }
+
+    private Row newRow(Restored table) {
+        return new Row(table.key().table().columns(), workspace.spool());
+    }
+
+    private static boolean lookUp(BulkConnection live, PrimaryKey key, Row wanted, Row into) throws IOException {
+        BulkConnection.Cursor rows = live.query(key.select(wanted));
+        return rows.next(into) && !rows.next(into);
+    }
+
+    @Override
+    public void close() throws IOException {
+        images.close();
+    }
+}

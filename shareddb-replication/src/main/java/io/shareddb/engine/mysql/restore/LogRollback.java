@@ -1,0 +1,133 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.dump.RowScan;
+import io.shareddb.engine.mysql.dump.Schema;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.history.TransactionDecoder;
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Rolls back by the log alone, where only rows have changed. Its time depends on those changes, not on the size of the
+ * database, and it needs neither a backup nor a scratch engine. Everything blocks, and may end with
+ * {@link NotInvertibleException}. One thread, one use.
+ */
+public final class LogRollback {
+    private static final long MAX_LOG_BYTES = 1 << 30;
+    private static final long REPORT_BYTES = 4 << 20;
+    private static final Duration READ_LIMIT = Duration.ofSeconds(5);
+
+    private final RestoreTarget target;
+    private final TransactionArchive archive;
+    private final Workspace workspace;
+    private final RestorePlan plan;
+    private long readSeq;
+    private long readBytes;
+
+    /** For the state after the transaction {@code seq}. */
+    public LogRollback(
+            RestoreTarget target, TransactionArchive archive, long seq, RestoreScope scope, Workspace workspace) {
+        this.target = target;
+        this.archive = archive;
+        this.workspace = workspace;
+        this.readSeq = seq;
+        Schema schema = Schema.read(target.engine().administration(), scope::hasDatabase);
+        this.plan = new RestorePlan(schema, schema, scope);
+    }
+
+    /** As {@link Restore#preview}. */
+    public RestorePreview preview() throws IOException {
+        try (LogInverse inverse = new LogInverse(plan, workspace);
+                RowPatch patch = new RowPatch(workspace, false);
+                BulkConnection live = RowScan.prepare(BulkConnection.open(target.engine()))) {
+            readToTheEnd(inverse);
+            return new RestorePreview(
+                    inverse.addTo(patch, live), List.of(), inverse.triggers().isEmpty(), checks(inverse));
+        }
+    }
+
+    /** As {@link Restore#apply}. */
+    public RestoreResult apply(Workspace.Listener lastChance) throws IOException {
+        try (LogInverse inverse = new LogInverse(plan, workspace);
+                RowPatch patch = new RowPatch(workspace, true)) {
+            readToTheEnd(inverse); // most of it, while clients still write
+            return RestoreTransaction.run(
+                    target, workspace, lastChance, transaction -> applyIn(transaction, inverse, patch));
+        } catch (RestoreException e) {
+            if (e.getCause() instanceof NotInvertibleException doubt) {
+                throw doubt;
+            }
+            throw e;
+        }
+    }
+
+    private RestoreResult applyIn(RestoreTransaction transaction, LogInverse inverse, RowPatch patch)
+            throws IOException {
+        boolean hasTriggers = !inverse.triggers().isEmpty();
+        if (hasTriggers) {
+            transaction.beginJournal();
+            transaction.closeFence();
+        }
+        transaction.lock(plan);
+        readToTheEnd(inverse);
+        checks(inverse).require();
+        List<SchemaObject> triggers = inverse.triggers();
+        if (hasTriggers) {
+            transaction.dropTriggers(triggers);
+        } else if (!triggers.isEmpty()) {
+            throw new NotInvertibleException("a table with triggers changed while the restore was prepared");
+        }
+        List<TableChange> tables = inverse.addTo(patch, transaction.session());
+        if (patch.apply(transaction.session()) > 0) {
+            throw new NotInvertibleException("the engine reported warnings for values from the transaction history");
+        }
+        return transaction.commit(triggers.stream().map(RestoreStep::create).toList(), tables, List.of());
+    }
+
+    private RestoreChecks checks(LogInverse inverse) {
+        return RestoreChecks.of(
+                plan, inverse.triggers(), Account.all(target.engine().administration()), target.policy());
+    }
+
+    /** On threads that nobody interrupts: an interrupt would close the log's files under other readers. */
+    private void readToTheEnd(LogInverse inverse) throws IOException {
+        long end = archive.committed().seq();
+        while (readSeq < end) {
+            workspace.report("reading the transaction history");
+            try {
+                CompletableFuture.runAsync(
+                                () -> readSome(inverse, end), task -> new Thread(task, "log-inverse").start())
+                        .join();
+            } catch (CompletionException e) {
+                throw new NotInvertibleException(Objects.requireNonNullElse(e.getCause(), e));
+            }
+        }
+    }
+
+    private void readSome(LogInverse inverse, long end) {
+        try (TransactionCursor cursor = archive.read(readSeq + 1)) {
+            for (long stop = readBytes + REPORT_BYTES; readSeq < end && readBytes < stop; readSeq++) {
+                TransactionRecord next = cursor.next(READ_LIMIT);
+                if (next == null || next.seq() != readSeq + 1) {
+                    throw new NotInvertibleException("the transaction history lacks transaction " + (readSeq + 1));
+                }
+                readBytes += next.eventBytes();
+                if (readBytes > MAX_LOG_BYTES || !TransactionDecoder.read(next, Long.MAX_VALUE, inverse)) {
+                    throw new NotInvertibleException("the changes, or one of their rows, are too large");
+                }
+            }
+        } catch (InterruptedException e) {
+            throw new NotInvertibleException(e);
+        }
+    }
+}

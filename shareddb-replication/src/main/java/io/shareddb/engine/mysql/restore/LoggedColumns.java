@@ -1,0 +1,105 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.shareddb.engine.mysql.admin.Columns;
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.client.RowSink;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.protocol.binlog.row.RowColumn;
+import io.shareddb.protocol.binlog.row.RowValue;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.capability.Collation;
+import io.shareddb.protocol.wire.Bytes;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns row images of the log into the values that a query of the table gives.
+ *
+ * @param positions of each of {@code columns} in an image
+ */
+record LoggedColumns(Columns columns, List<Integer> positions) {
+    /** Types whose form in the log is known to be exact. */
+    private static final Pattern EXACT =
+            Pattern.compile(".*(int|char|text|binary|blob|linestring|polygon)|geom.*|decimal|float|double|bit|enum|set"
+                    + "|json|year|date|time|datetime|timestamp");
+
+    static LoggedColumns of(SchemaObject table, Columns columns, TableMapEvent logged) {
+        List<Integer> positions =
+                columns.names().stream().map(quotedNames(logged)::indexOf).toList();
+        boolean special = table.sql().contains("mariadb-5.3") || table.sql().contains(" COMPRESSED*/");
+        if (special || positions.contains(-1) || !columns.types().stream().allMatch(EXACT.asMatchPredicate())) {
+            throw new NotInvertibleException("the " + table.label() + " has columns of a special type");
+        }
+        return new LoggedColumns(columns, positions);
+    }
+
+    static List<String> quotedNames(TableMapEvent logged) {
+        return logged.columns().stream()
+                .map(column -> Quoting.name(column.name()))
+                .toList();
+    }
+
+    /** The same table, decoded without conversions: texts as their bytes, choices as their numbers. */
+    static TableMapEvent raw(TableMapEvent logged) {
+        List<RowColumn> columns = logged.columns().stream()
+                .map(RowColumn::withRawText)
+                .map(column -> new RowColumn(
+                        column.name(), column.type(), column.meta(), column.unsigned(), Collation.BINARY, List.of()))
+                .toList();
+        return new TableMapEvent(logged.tableId(), logged.database(), logged.table(), columns, logged.key());
+    }
+
+    /** For each of the {@code wanted} columns: {@code i32 length | bytes}, with the length -1 for NULL. */
+    byte[] encode(List<@Nullable Object> image, IntStream wanted) {
+        ByteBuf out = Unpooled.buffer();
+        wanted.forEach(column -> {
+            Object value = image.get(positions.get(column));
+            byte[] bytes =
+                    value == null ? new byte[0] : bytes(value, columns.types().get(column));
+            out.writeInt(value == null ? -1 : bytes.length).writeBytes(bytes);
+        });
+        return ByteBufUtil.getBytes(out);
+    }
+
+    /** Tells {@code row} all values that {@link #encode} wrote. */
+    static void decode(byte[] encoded, RowSink row) throws IOException {
+        for (ByteBuffer in = ByteBuffer.wrap(encoded); in.hasRemaining(); ) {
+            int length = in.getInt();
+            if (length < 0) {
+                row.nullValue();
+            } else {
+                row.value(length);
+                row.bytes(encoded, in.position(), length);
+                in.position(in.position() + length);
+            }
+        }
+        row.endRow();
+    }
+
+    private static byte[] bytes(Object value, String type) {
+        if (value.equals(RowValue.ABSENT)) {
+            throw new NotInvertibleException("the transaction history has only part of a row");
+        }
+        if (value instanceof Bytes bytes) {
+            return bytes.toByteArray();
+        }
+        String text =
+                switch (type) {
+                    case "decimal" -> ((BigDecimal) value).toPlainString();
+                    case "float" -> String.valueOf(((Number) value).doubleValue());
+                    case "enum", "set" -> value instanceof Long number ? Long.toUnsignedString(number) : "0";
+                    case "year" -> value.equals(0L) ? "0000" : value.toString();
+                    default -> value.toString();
+                };
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,109 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.mysql.admin.Columns;
+import io.shareddb.engine.mysql.admin.TableCopy;
+import io.shareddb.engine.mysql.dump.Row;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.dump.Spool;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A key by which two versions of a table are merged. Engine and Java order numbers by value and all else by bytes.
+ * Where they disagree, a merge deletes and inserts more rows than it must, and is still right.
+ *
+ * @param positions among the columns of {@code table}
+ */
+record PrimaryKey(TableCopy table, List<Integer> positions) {
+    private static final Pattern DEFINITION = Pattern.compile("(?m)^  PRIMARY KEY \\((`.*?`)(?: DESC)?\\)");
+    private static final Set<String> INEXACT = Set.of("float", "double", Columns.GENERATED);
+    private static final Set<String> ORDERED_BY_BYTES = Set.of("binary", "varbinary", "date", "datetime", "timestamp");
+    private static final int MAX_BYTES = 4096;
+
+    /** Empty if single rows of the table cannot be found exactly, or not be changed in a transaction. */
+    static Optional<PrimaryKey> of(SchemaObject definition, TableCopy table) {
+        Matcher key = DEFINITION.matcher(definition.sql());
+        if (!key.find()
+                || !table.table().transactional()
+                || table.table().versioned()
+                || definition.sql().contains(" WITHOUT OVERLAPS")) {
+            return Optional.empty();
+        }
+        List<Integer> positions = Stream.of(key.group(1).split("(?: DESC)?,"))
+                .map(table.columns().names()::indexOf)
+                .toList();
+        boolean exact = positions.stream()
+                .allMatch(at ->
+                        at >= 0 && !INEXACT.contains(table.columns().types().get(at)));
+        return exact ? Optional.of(new PrimaryKey(table, positions)) : Optional.empty();
+    }
+
+    /** Reads the table in the order of {@link #compare}. */
+    TableCopy ordered() {
+        String order = positions.stream()
+                .map(at -> Row.isNumber(type(at)) || ORDERED_BY_BYTES.contains(type(at))
+                        ? name(at)
+                        : "CAST(" + name(at) + " AS BINARY)")
+                .collect(Collectors.joining(", ", " ORDER BY ", ""));
+        return new TableCopy(table.table(), table.size(), table.columns(), order);
+    }
+
+    int compare(Row one, Row other) throws IOException {
+        for (int at : positions) {
+            byte[] left = one.column(at, MAX_BYTES).orElseThrow();
+            byte[] right = other.column(at, MAX_BYTES).orElseThrow();
+            if (!Arrays.equals(left, right)) {
+                return Row.isNumber(type(at))
+                        ? number(left).compareTo(number(right))
+                        : Arrays.compareUnsigned(left, right);
+            }
+        }
+        return 0;
+    }
+
+    /** Writes the condition that finds {@code row}. */
+    void writeCondition(Row row, Spool out) throws IOException {
+        String separator = "";
+        for (int at : positions) {
+            out.write(separator + name(at) + "=");
+            out.write(row.literal(at));
+            separator = " AND ";
+        }
+    }
+
+    /** The query for the present version of {@code row}. */
+    String select(Row row) throws IOException {
+        StringJoiner query = new StringJoiner(" AND ", table.query() + " WHERE ", " LIMIT 1");
+        for (int at : positions) {
+            byte[] value = row.column(at, MAX_BYTES).orElseThrow();
+            query.add(name(at) + "="
+                    + (Row.isNumber(type(at))
+                            ? number(value).toPlainString()
+                            : "_binary X'" + HexFormat.of().formatHex(value) + "'"));
+        }
+        return query.toString();
+    }
+
+    private static BigDecimal number(byte[] digits) {
+        return new BigDecimal(new String(digits, StandardCharsets.US_ASCII));
+    }
+
+    private String name(int at) {
+        return table.columns().names().get(at);
+    }
+
+    private String type(int at) {
+        return table.columns().types().get(at);
+    }
+}

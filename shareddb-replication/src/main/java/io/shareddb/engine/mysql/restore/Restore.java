@@ -1,0 +1,108 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.dump.RowScan;
+import io.shareddb.engine.mysql.dump.Schema;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.scratch.DumpLoader;
+import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import java.io.IOException;
+import java.util.List;
+
+/** Compares the cluster with a scratch engine, or makes it equal. One thread, one use; everything blocks. */
+public final class Restore {
+    private final RestoreTarget target;
+    private final EngineAccess source;
+    private final RestoreScope scope;
+    private final Workspace workspace;
+    private final Schema sourceSchema;
+    private final List<Account> accounts;
+
+    public Restore(RestoreTarget target, ScratchEngine source, RestoreScope scope, Workspace workspace) {
+        this.target = target;
+        this.source = source.access();
+        this.scope = scope;
+        this.accounts = Account.all(target.engine().administration());
+        this.workspace = workspace;
+        this.sourceSchema = Schema.read(this.source.administration(), scope::hasDatabase);
+    }
+
+    /** Changes and locks nothing. */
+    public RestorePreview preview() throws IOException {
+        RestorePlan plan = plan();
+        boolean onlyRows = plan.changesOnlyRows();
+        try (BulkConnection live = RowScan.prepare(BulkConnection.open(target.engine()));
+                BulkConnection rows = RowScan.prepare(BulkConnection.open(source));
+                RowPatch patch = new RowPatch(workspace, false)) {
+            plan.compareRows(live, rows, patch, workspace);
+        }
+        return new RestorePreview(plan.tables(), plan.definitions(), onlyRows, checks(plan));
+    }
+
+    /**
+     * Restores. After a failure the fence tells whether {@link RestoreTarget#recover} is needed.
+     *
+     * @param lastChance is called before the commit point; nothing cancels the restore after it
+     */
+    public RestoreResult apply(Workspace.Listener lastChance) throws RestoreException {
+        return RestoreTransaction.run(target, workspace, lastChance, transaction -> {
+            try (BulkConnection rows = RowScan.prepare(BulkConnection.open(source));
+                    RowPatch patch = new RowPatch(workspace, true)) {
+                RestorePlan plan = require(plan());
+                if (!plan.changesOnlyRows()) {
+                    return applySteps(plan, transaction, rows, patch);
+                }
+                transaction.lock(plan);
+                plan.compareRows(transaction.session(), rows, patch, workspace);
+                patch.apply(transaction.session());
+                return transaction.commit(List.of(), plan.tables(), List.of());
+            }
+        });
+    }
+
+    private RestoreResult applySteps(
+            RestorePlan first, RestoreTransaction transaction, BulkConnection rows, RowPatch patch) throws IOException {
+        try (BulkConnection second = target.openStaging()) {
+            Staging staging = new Staging(second, rows, transaction.beginJournal(), workspace);
+            staging.stage(first); // the longest part, so clients still write
+            transaction.closeFence();
+            RestorePlan plan = plan();
+            transaction.lock(plan);
+            plan.compareRows(transaction.session(), rows, patch, workspace);
+            staging.stage(require(plan));
+            transaction.dropTriggers(plan.triggersInTheWay());
+            patch.apply(transaction.session());
+            return transaction.commit(plan.steps(staging, this::adapt), plan.tables(), plan.definitions());
+        }
+    }
+
+    private RestorePlan plan() {
+        return new RestorePlan(Schema.read(target.engine().administration(), scope::hasDatabase), sourceSchema, scope);
+    }
+
+    private RestorePlan require(RestorePlan plan) {
+        checks(plan).require();
+        return plan;
+    }
+
+    private RestoreChecks checks(RestorePlan plan) {
+        return RestoreChecks.of(plan, plan.created().stream().map(this::adapt).toList(), accounts, target.policy());
+    }
+
+    private SchemaObject adapt(SchemaObject object) {
+        SchemaObject owned = Account.definerOf(object.sql())
+                .filter(definer -> !scope.exact() && !accounts.contains(definer))
+                .map(definer -> object.withSql(object.sql()
+                        .replace(definer.quoted(), substitute(definer).quoted())))
+                .orElse(object);
+        return owned.hasUnknownState() ? owned.withState(false) : owned;
+    }
+
+    /** Dumps mostly name {@code root@localhost}; creating that account would shadow {@code root@%} for local clients. */
+    private Account substitute(Account missing) {
+        return missing.equals(DumpLoader.defaultDefiner()) ? target.owner() : new Account(missing.user(), "%");
+    }
+}

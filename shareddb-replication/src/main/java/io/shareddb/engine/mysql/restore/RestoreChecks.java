@@ -1,0 +1,141 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
+import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * What to know before a restore, in sentences.
+ *
+ * @param obstacles each of them prevents it
+ */
+public record RestoreChecks(List<String> obstacles, List<String> warnings) {
+    private static final Pattern FOREIGN_KEY = Pattern.compile("(?m)^  CONSTRAINT (`.*`) FOREIGN KEY ");
+    private static final Pattern TEXTS_AND_COMMENTS =
+            Pattern.compile("(?s)'(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|/\\*.*?\\*/|(?:#|-- )[^\\n]*");
+    private static final Pattern ROW_COLUMN = Pattern.compile(
+            "(?iU)(?<![\\w.])(?<!FROM |INTO |JOIN |UPDATE |CALL )(?:NEW|OLD)\\.(?:`([^`]+)`|([\\w$]+))");
+
+    /** Engines show a character of four bytes in a label or a default as a question mark. */
+    private static final Pattern LOST_CHARACTER = Pattern.compile("` (?:enum|set)\\([^)\\n]*\\?| DEFAULT '[^'\\n]*\\?");
+
+    /** @param created the objects in the form that the cluster gets */
+    static RestoreChecks of(
+            RestorePlan plan, List<SchemaObject> created, List<Account> accounts, StatementPolicy policy) {
+        RestoreChecks checks = new RestoreChecks(new ArrayList<>(), new ArrayList<>());
+        for (String name : plan.scope().only()) {
+            if (plan.source().objects().stream().noneMatch(object -> RestoreScope.names(name, object))) {
+                checks.obstacles.add("The source has no database or table " + name + " that can be restored.");
+            }
+        }
+        for (SchemaObject object : created) {
+            checks.checkDefinition(object, accounts, policy);
+            if (object.kind() == Kind.TRIGGER) {
+                checks.checkTrigger(object, plan);
+            } else if (object.kind() == Kind.TABLE) {
+                checks.checkTable(object, plan);
+            }
+            Optional<Account> original =
+                    plan.source().find(object).map(SchemaObject::sql).flatMap(Account::definerOf);
+            Account.definerOf(object.sql())
+                    .filter(definer -> !original.equals(Optional.of(definer)))
+                    .ifPresent(definer ->
+                            checks.warnings.add("Objects whose definer does not exist in this cluster get the definer "
+                                    + definer.quoted() + "."));
+        }
+        plan.created().stream()
+                .filter(SchemaObject::hasUnknownState)
+                .forEach(event -> checks.warnings.add("The " + event.label() + " is restored in the disabled state."));
+        plan.source().objects().stream()
+                .filter(view -> view.isInvalidView() && plan.scope().has(view))
+                .forEach(view ->
+                        checks.warnings.add("The " + view.label() + " is invalid in the source, and is not restored."));
+        checks.checkForeignKeys(plan);
+        return new RestoreChecks(
+                checks.obstacles.stream().distinct().toList(),
+                checks.warnings.stream().distinct().toList());
+    }
+
+    void require() {
+        if (!obstacles.isEmpty()) {
+            throw new EngineException(String.join(" ", obstacles));
+        }
+    }
+
+    private void checkDefinition(SchemaObject object, List<Account> accounts, StatementPolicy policy) {
+        Account.definerOf(object.sql())
+                .filter(definer -> object.kind() != Kind.TABLE && !accounts.contains(definer))
+                .ifPresent(definer -> obstacles.add("The definer " + definer.quoted()
+                        + " does not exist. Create that account with its privileges first."));
+        policy.refuse(object.sql(), !object.settings().contains("NO_BACKSLASH_ESCAPES"))
+                .ifPresent(refusal -> obstacles.add(
+                        "The " + object.label() + " uses " + refusal.statement() + ": " + refusal.reason() + "."));
+    }
+
+    private void checkTrigger(SchemaObject trigger, RestorePlan plan) {
+        plan.live()
+                .find(trigger)
+                .filter(present -> !plan.scope().has(present))
+                .ifPresent(present -> obstacles.add("The " + trigger.label() + " belongs to the table "
+                        + present.table() + " now. Drop it there first."));
+        SchemaObject table = new SchemaObject(Kind.TABLE, trigger.database(), trigger.table(), "", "", "");
+        String columns =
+                plan.source().find(table).orElse(table).sql().toLowerCase(Locale.ROOT) + "`row_start``row_end`";
+        ROW_COLUMN
+                .matcher(TEXTS_AND_COMMENTS.matcher(trigger.sql()).replaceAll(" "))
+                .results()
+                .map(column -> Quoting.name(Objects.requireNonNullElse(column.group(1), column.group(2))))
+                .filter(column -> !columns.contains(column.toLowerCase(Locale.ROOT)))
+                .forEach(column -> obstacles.add(
+                        "The " + trigger.label() + " cannot be created: its table has no column " + column + "."));
+    }
+
+    private void checkTable(SchemaObject table, RestorePlan plan) {
+        if (LOST_CHARACTER.matcher(table.sql()).find()) {
+            warnings.add("The " + table.label()
+                    + " has a question mark in a label or a default. If that was an emoji, correct it with"
+                    + " ALTER TABLE afterwards.");
+        }
+        FOREIGN_KEY.matcher(table.sql()).results().forEach(key -> plan.live().objects(Kind.TABLE).stream()
+                .filter(other -> other.database().equals(table.database())
+                        && other.sql().contains(key.group())
+                        && !plan.dropped().contains(other))
+                .forEach(other -> obstacles.add("The " + table.label() + " needs the name of the foreign key "
+                        + key.group(1) + " of the " + other.label() + ". Drop it there first.")));
+    }
+
+    private void checkForeignKeys(RestorePlan plan) {
+        Set<SchemaObject> inside = new LinkedHashSet<>(plan.affectedTables());
+        List<SchemaObject> outside = plan.live().objects(Kind.TABLE).stream()
+                .filter(table -> !inside.contains(table))
+                .toList();
+        for (SchemaObject table : inside) {
+            boolean redefined = plan.source().find(table).filter(table::sameAs).isEmpty();
+            for (SchemaObject other : outside) {
+                if (redefined && refers(other, table)) {
+                    obstacles.add("The definition of the " + table.label() + " changes, and the " + other.label()
+                            + " refers to it. Restore both, or drop that foreign key.");
+                } else if (refers(other, table) || refers(table, other)) {
+                    warnings.add("A foreign key joins the " + table.label() + " and the " + other.label()
+                            + ", which is not restored. Child rows may lose their parent rows.");
+                }
+            }
+        }
+    }
+
+    private static boolean refers(SchemaObject child, SchemaObject parent) {
+        String name = child.database().equals(parent.database()) ? Quoting.name(parent.name()) : parent.quoted();
+        return child.sql().contains(" REFERENCES " + name + " (");
+    }
+}

@@ -1,0 +1,148 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.Sessions;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps that lead from the middle of a restore to a whole state. They are rows of a replicated table, so the next
+ * leader has them. A step is deleted after it was executed, so only the first one can be executed twice. One thread.
+ *
+ * @param session on the cluster, without autocommit
+ * @param engine the leader's
+ */
+record RestoreJournal(BulkConnection session, EngineAccess engine) {
+    static final String DATABASE = "shareddb";
+    static final String TABLE = DATABASE + ".restore_steps";
+
+    private static final Logger log = LoggerFactory.getLogger(RestoreJournal.class);
+    private static final int PATIENCE_SECONDS = 15;
+    static final int LOCK_WAIT_TIMEOUT = 1205;
+    private static final Set<Integer> MISSING = Set.of(1049, 1146);
+
+    /** A full disk, a shutdown, a lost leader, a lock, a killed statement: the step is tried again later. */
+    private static final Set<Integer> TRANSIENT =
+            Set.of(0, 3, 1021, 1030, 1037, 1041, 1047, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927, 2013);
+
+    /** A step that ran before fails so: its object exists already, or the table that it renames is gone. */
+    private static final Set<Integer> ALREADY_DONE =
+            Set.of(1005, 1007, 1022, 1049, 1050, 1061, 1146, 1304, 1359, 1537, 1826);
+
+    static boolean hasSteps(EngineAccess engine) {
+        return count(engine) > 0;
+    }
+
+    /** -1 if the table does not exist. */
+    private static long count(EngineAccess engine) {
+        try (AdminSession direct = AdminSession.open(engine.administration(), Engine.SILENCE_OF_LEADER)) {
+            return Long.parseLong(direct.value("SELECT COUNT(*) FROM " + TABLE));
+        } catch (EngineException e) {
+            if (MISSING.contains(e.errorCode())) {
+                return -1;
+            }
+            throw e;
+        }
+    }
+
+    void create() throws IOException {
+        if (count(engine) < 0) {
+            session.execute("CREATE DATABASE IF NOT EXISTS " + DATABASE);
+            session.execute("CREATE TABLE IF NOT EXISTS " + TABLE + " (number BIGINT AUTO_INCREMENT PRIMARY KEY,"
+                    + " db BLOB NOT NULL, settings BLOB NOT NULL, statement LONGBLOB NOT NULL) ENGINE=InnoDB");
+        }
+    }
+
+    /** Commits steps that undo what is about to be done. */
+    void addUndo(List<RestoreStep> steps) throws IOException {
+        insert(steps);
+        session.execute("COMMIT");
+    }
+
+    /** Replaces all steps, within the open transaction. */
+    void replace(List<RestoreStep> steps) throws IOException {
+        session.execute("DELETE FROM " + TABLE);
+        insert(steps);
+    }
+
+    private void insert(List<RestoreStep> steps) throws IOException {
+        for (RestoreStep step : steps) {
+            session.execute(Stream.of(step.database(), step.settings(), step.sql())
+                    .map(text -> "X'" + HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8)) + "'")
+                    .collect(Collectors.joining(",", "INSERT INTO " + TABLE + " VALUES (NULL,", ")")));
+        }
+    }
+
+    /**
+     * Executes all steps. One that the engine refuses for good is passed over, or clients could never write again.
+     *
+     * @param resumed the first step may have been executed already
+     * @return the errors of those that were passed over
+     */
+    List<String> execute(boolean resumed) throws IOException {
+        List<String> failures = new ArrayList<>();
+        boolean repeated = resumed;
+        session.execute("SET lock_wait_timeout=" + PATIENCE_SECONDS);
+        for (List<@Nullable String> row : session.rows("SELECT * FROM " + TABLE + " ORDER BY number FOR UPDATE")) {
+            String sql = String.valueOf(row.get(3));
+            if (!failures.isEmpty() && sql.startsWith(Staging.DROP)) {
+                failures.add("the staged tables remain in " + Staging.PREFIX + sql.substring(Staging.DROP.length()));
+                continue;
+            }
+            try {
+                insist(new RestoreStep(String.valueOf(row.get(1)), String.valueOf(row.get(2)), sql));
+            } catch (EngineException e) {
+                if (isTransient(e)) {
+                    throw e;
+                }
+                log.warn("skipping a restore step: repeated={} error={}", repeated, e.errorCode());
+                if (!repeated || !ALREADY_DONE.contains(e.errorCode())) {
+                    failures.add(String.valueOf(e.getMessage()));
+                    // A staged table may be the only copy now, so no leader may drop it.
+                    session.execute("DELETE FROM " + TABLE + " WHERE LOCATE('" + Staging.DROP + "', statement) = 1");
+                }
+            }
+            repeated = false;
+            session.execute("DELETE FROM " + TABLE + " WHERE number=" + row.get(0));
+            session.execute("COMMIT");
+        }
+        session.execute("COMMIT");
+        return failures;
+    }
+
+    /** Nobody can write until the steps are done, so an idle reader must not hold one up. Engines do not tell who does. */
+    private void insist(RestoreStep step) throws IOException {
+        try {
+            step.execute(session);
+        } catch (EngineException e) {
+            if (e.errorCode() != LOCK_WAIT_TIMEOUT) {
+                throw e;
+            }
+            log.warn("a client is blocking a restore; closing all client connections to the engine");
+            try (AdminSession direct = AdminSession.open(engine.administration(), Engine.SILENCE)) {
+                Sessions.end(direct, Sessions.CLIENTS);
+            }
+            step.execute(session);
+        }
+    }
+
+    private static boolean isTransient(EngineException e) {
+        return TRANSIENT.contains(e.errorCode())
+                || (e.getCause() instanceof SQLException refusal
+                        && String.valueOf(refusal.getSQLState()).startsWith("08"));
+    }
+}

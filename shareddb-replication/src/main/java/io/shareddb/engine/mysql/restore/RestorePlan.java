@@ -1,0 +1,261 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.mysql.admin.TableCopy;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.dump.RowScan;
+import io.shareddb.engine.mysql.dump.Schema;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
+import io.shareddb.engine.mysql.dump.Workspace;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The differences between the cluster and a source: first of definitions, then also of rows. One thread. */
+final class RestorePlan {
+    private static final Set<Kind> TABLE_NAMES = Set.of(Kind.TABLE, Kind.VIEW, Kind.SEQUENCE);
+
+    private final Schema live;
+    private final Schema source;
+    private final RestoreScope scope;
+
+    // By id. What is replaced is in both.
+    private final Set<String> dropped = new HashSet<>();
+    private final Set<String> created = new HashSet<>();
+
+    private final List<TableChange> tables = new ArrayList<>();
+
+    RestorePlan(Schema live, Schema source, RestoreScope scope) {
+        this.live = live;
+        this.source = source;
+        this.scope = scope;
+        for (SchemaObject object : source.objects()) {
+            Optional<SchemaObject> present = live.find(object);
+            boolean kept = object.isInvalidView()
+                    || present.filter(object::sameAs).isPresent()
+                    || (object.kind() == Kind.DATABASE && present.isPresent() && !scope.exact());
+            if (scope.has(object) && !kept) {
+                replace(object);
+            }
+        }
+        for (SchemaObject object : live.objects()) {
+            if (scope.has(object) && source.find(object).isEmpty() && (scope.exact() || isInTheWay(object))) {
+                dropped.add(object.id());
+            }
+        }
+        Set<String> needed = created().stream().map(SchemaObject::database).collect(Collectors.toSet());
+        source.objects(Kind.DATABASE).stream()
+                .filter(database -> needed.contains(database.database())
+                        && live.find(database).isEmpty())
+                .forEach(this::replace);
+        for (SchemaObject table : inScope(source, Kind.TABLE)) {
+            if (created.contains(table.id()) || !texts(live.triggers(table)).equals(texts(source.triggers(table)))) {
+                replaceTriggers(table);
+            }
+        }
+    }
+
+    private boolean isInTheWay(SchemaObject object) {
+        return TABLE_NAMES.contains(object.kind())
+                && TABLE_NAMES.stream().anyMatch(kind -> created.contains(kind.keyword() + " " + object.quoted()));
+    }
+
+    private void replace(SchemaObject object) {
+        created.add(object.id());
+        if (object.kind() != Kind.DATABASE) {
+            dropped.add(object.id());
+        }
+        if (object.kind() == Kind.PACKAGE) { // its body goes with it
+            created.add(Kind.PACKAGE_BODY.keyword() + " " + object.quoted());
+        }
+    }
+
+    /** All of them, so that they keep their order, and none fires while rows are restored. */
+    private void replaceTriggers(SchemaObject table) {
+        live.triggers(table).forEach(trigger -> dropped.add(trigger.id()));
+        source.triggers(table).forEach(this::replace);
+    }
+
+    private static List<String> texts(List<SchemaObject> objects) {
+        return objects.stream().map(SchemaObject::sql).toList();
+    }
+
+    private List<SchemaObject> inScope(Schema schema, Kind kind) {
+        return schema.objects(kind).stream().filter(scope::has).toList();
+    }
+
+    Schema live() {
+        return live;
+    }
+
+    Schema source() {
+        return source;
+    }
+
+    RestoreScope scope() {
+        return scope;
+    }
+
+    /** The live tables that may change. */
+    List<SchemaObject> affectedTables() {
+        return inScope(live, Kind.TABLE).stream()
+                .filter(table ->
+                        dropped.contains(table.id()) || source.find(table).isPresent())
+                .toList();
+    }
+
+    /** Those, and the sequences that their defaults name: the engine opens them for any insert. */
+    List<String> namesToLock() {
+        List<SchemaObject> affected = affectedTables();
+        Stream<SchemaObject> sequences = live.objects(Kind.SEQUENCE).stream().filter(sequence -> affected.stream()
+                .anyMatch(table -> table.sql().contains(sequence.quoted())));
+        return Stream.concat(affected.stream(), sequences)
+                .map(SchemaObject::quoted)
+                .toList();
+    }
+
+    /** Whether one transaction is enough, whatever the rows are. */
+    boolean changesOnlyRows() {
+        return created().isEmpty()
+                && dropped().isEmpty()
+                && sequenceValues().isEmpty()
+                && counters().isEmpty()
+                && affectedTables().stream()
+                        .allMatch(
+                                table -> PrimaryKey.of(table, live.rows(table)).isPresent()
+                                        && live.triggers(table).isEmpty());
+    }
+
+    /** Reads both sides, and adds to {@code patch} what single rows can mend. */
+    void compareRows(BulkConnection liveRows, BulkConnection sourceRows, RowPatch patch, Workspace workspace)
+            throws IOException {
+        for (SchemaObject table : inScope(source, Kind.TABLE)) {
+            TableCopy copy = source.rows(table);
+            Optional<PrimaryKey> key = PrimaryKey.of(table, copy);
+            if (live.find(table).isEmpty()) {
+                tables.add(TableChange.whole(table, "create", count(sourceRows, table), 0));
+            } else if (!created.contains(table.id()) && key.isPresent()) {
+                TableChange change = patch.add(key.get(), liveRows, sourceRows);
+                if (change.rows() > 0) {
+                    tables.add(change);
+                    replaceTriggers(table);
+                }
+            } else if (created.contains(table.id())
+                    || !RowScan.checksum(liveRows, copy, workspace)
+                            .matches(RowScan.checksum(sourceRows, copy, workspace))) {
+                tables.add(TableChange.whole(table, "reload", count(sourceRows, table), count(liveRows, table)));
+                replace(table);
+                replaceTriggers(table);
+            }
+        }
+        for (SchemaObject table : affectedTables()) {
+            if (source.find(table).isEmpty()) {
+                tables.add(TableChange.whole(table, "drop", 0, count(liveRows, table)));
+            }
+        }
+    }
+
+    private static long count(BulkConnection engine, SchemaObject table) throws IOException {
+        return Long.parseLong(
+                engine.rows("SELECT COUNT(*) FROM " + table.quoted()).get(0).get(0));
+    }
+
+    List<TableChange> tables() {
+        return List.copyOf(tables);
+    }
+
+    /** Of the source, in the order of creation. */
+    List<SchemaObject> created() {
+        return source.objects().stream()
+                .filter(object -> created.contains(object.id()))
+                .toList();
+    }
+
+    List<SchemaObject> created(Kind kind) {
+        return created().stream().filter(object -> object.kind() == kind).toList();
+    }
+
+    /** Of the cluster, in the order of creation. */
+    List<SchemaObject> dropped() {
+        return live.objects().stream()
+                .filter(object -> dropped.contains(object.id()))
+                .toList();
+    }
+
+    boolean isStaged(SchemaObject object) {
+        return object.kind() == Kind.TABLE && source.rows(object).table().storesRows();
+    }
+
+    /** The live triggers that would fire for restored rows. */
+    List<SchemaObject> triggersInTheWay() {
+        return affectedTables().stream()
+                .filter(table -> !dropped.contains(table.id()))
+                .flatMap(table -> live.triggers(table).stream())
+                .filter(trigger -> dropped.contains(trigger.id()))
+                .toList();
+    }
+
+    /** For people: the definitions that are different afterwards. */
+    List<String> definitions() {
+        return Stream.concat(
+                        dropped().stream()
+                                .filter(object -> source.find(object).isEmpty())
+                                .map(object -> "drop " + object.label()),
+                        created().stream()
+                                .filter(object ->
+                                        live.find(object).filter(object::sameAs).isEmpty())
+                                .map(object -> (live.find(object).isEmpty() ? "create " : "replace ") + object.label()))
+                .toList();
+    }
+
+    /** What remains to do after the rows are patched. {@code adapt} gives an object the form that the cluster gets. */
+    List<RestoreStep> steps(Staging staging, UnaryOperator<SchemaObject> adapt) {
+        List<RestoreStep> steps =
+                new ArrayList<>(dropped().stream().map(RestoreStep::drop).toList());
+        Collections.reverse(steps);
+        for (SchemaObject object : created()) {
+            if (isStaged(object)) {
+                steps.add(staging.rename(object));
+            } else if (object.kind() == Kind.DATABASE && live.find(object).isPresent()) {
+                steps.add(RestoreStep.of(object.sql().replaceFirst("CREATE", "ALTER")));
+            } else {
+                steps.add(RestoreStep.create(adapt.apply(object)));
+            }
+        }
+        created(Kind.TABLE).stream().flatMap(Staging::addForeignKeys).forEach(steps::add);
+        steps.addAll(sequenceValues());
+        steps.addAll(counters());
+        steps.addAll(staging.cleanUp());
+        return steps;
+    }
+
+    /** A sequence that stays never goes back: the world outside may know its numbers. */
+    private List<RestoreStep> sequenceValues() {
+        return inScope(source, Kind.SEQUENCE).stream()
+                .filter(sequence -> created.contains(sequence.id())
+                        || source.value(sequence)
+                                        .progress()
+                                        .compareTo(live.value(sequence).progress())
+                                > 0)
+                .map(sequence -> RestoreStep.of(source.value(sequence).sql()))
+                .toList();
+    }
+
+    /** Raises the counters of tables that stay, because the source may have used ids of rows that it has deleted. */
+    private List<RestoreStep> counters() {
+        return inScope(source, Kind.TABLE).stream()
+                .filter(table -> !created.contains(table.id())
+                        && live.find(table)
+                                .filter(present -> present.nextId().compareTo(table.nextId()) < 0)
+                                .isPresent())
+                .map(table -> RestoreStep.of("ALTER TABLE " + table.quoted() + " AUTO_INCREMENT=" + table.nextId()))
+                .toList();
+    }
+}

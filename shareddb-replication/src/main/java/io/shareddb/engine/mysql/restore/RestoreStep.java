@@ -1,0 +1,40 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.dump.ProgramCharsets;
+import io.shareddb.engine.mysql.dump.Schema;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+
+/**
+ * One change of a definition.
+ *
+ * @param database the default database for it
+ * @param settings a {@code SET} statement that precedes it
+ */
+record RestoreStep(String database, String settings, String sql) {
+    static RestoreStep of(String sql) {
+        return new RestoreStep(RestoreJournal.DATABASE, Schema.SETTINGS, sql);
+    }
+
+    static RestoreStep drop(SchemaObject object) {
+        boolean oracle = object.kind().keyword().startsWith("PACKAGE");
+        return new RestoreStep(RestoreJournal.DATABASE, oracle ? object.settings() : Schema.SETTINGS, object.drop());
+    }
+
+    static RestoreStep create(SchemaObject object) {
+        return object.kind() == SchemaObject.Kind.DATABASE
+                ? of(object.sql())
+                : new RestoreStep(object.database(), object.settings(), object.sql());
+    }
+
+    void execute(BulkConnection session) throws IOException {
+        session.execute(Schema.SETTINGS);
+        session.execute("USE " + Quoting.name(database));
+        session.execute(settings);
+        byte[] bytes = ProgramCharsets.encode(settings, sql);
+        session.execute(new ByteArrayInputStream(bytes), bytes.length, sql.substring(0, Math.min(sql.length(), 100)));
+    }
+}

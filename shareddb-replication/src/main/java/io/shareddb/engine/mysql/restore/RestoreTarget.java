@@ -1,0 +1,83 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.dump.RowScan;
+import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+
+/**
+ * The cluster, as its leader sees it.
+ *
+ * @param engine the leader's; only read
+ * @param sessions at the leader's proxy, so that a restore has the guarantees of any client; the fence lets them pass
+ * @param owner becomes the definer of what a dump creates without naming one
+ */
+public record RestoreTarget(
+        EngineAccess engine,
+        StatementPolicy policy,
+        Sessions sessions,
+        RestoreFence fence,
+        LongSupplier committedSeq,
+        Account owner) {
+    private static final int LOCK_WAIT_SECONDS = 30;
+
+    /** Unknown to clients, so that none can take the locks. */
+    private static final UUID LOCK_SUFFIX = UUID.randomUUID();
+
+    /** Opens sessions. */
+    @FunctionalInterface
+    public interface Sessions {
+        BulkConnection open() throws IOException;
+    }
+
+    /**
+     * Undoes or completes a restore that was interrupted, and lets clients write again. No other restore may run.
+     *
+     * @return the errors of steps that the engine refuses for good
+     */
+    public List<String> recover() throws IOException {
+        try (BulkConnection session = openMain()) {
+            List<String> failures =
+                    RestoreJournal.hasSteps(engine) ? new RestoreJournal(session, engine).execute(true) : List.of();
+            fence.unfinished(false);
+            return failures;
+        }
+    }
+
+    BulkConnection openMain() throws IOException {
+        return open("restore " + LOCK_SUFFIX, false);
+    }
+
+    BulkConnection openStaging() throws IOException {
+        return open("staging " + LOCK_SUFFIX, true);
+    }
+
+    /** The named lock keeps other restores out, and ends the session if the leader changes. */
+    private BulkConnection open(String lock, boolean autocommit) throws IOException {
+        BulkConnection session = RowScan.prepare(sessions.open());
+        try {
+            if (!"1"
+                    .equals(session.rows("SELECT GET_LOCK('" + lock + "', " + LOCK_WAIT_SECONDS + ")")
+                            .get(0)
+                            .get(0))) {
+                throw new EngineException("the session of an earlier restore has not ended yet");
+            }
+            if (!"local"
+                    .equals(session.rows("SELECT @@shareddb_last_engine").get(0).get(0))) {
+                throw new EngineException("another node is the leader now");
+            }
+            session.execute("SET innodb_strict_mode=0, lock_wait_timeout=" + LOCK_WAIT_SECONDS + ", autocommit="
+                    + (autocommit ? 1 : 0));
+            return session;
+        } catch (IOException | RuntimeException e) {
+            session.close();
+            throw e;
+        }
+    }
+}

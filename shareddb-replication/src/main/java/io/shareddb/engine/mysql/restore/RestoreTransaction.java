@@ -1,0 +1,146 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.restore.RestoreException.Outcome;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The session that applies a restore: its locks, its journal, and what is known of its outcome. One thread. */
+final class RestoreTransaction {
+    private static final int ATTEMPT_SECONDS = 5;
+    private static final int ATTEMPTS = 6;
+
+    private final RestoreTarget target;
+    private final Workspace workspace;
+    private final Workspace.Listener lastChance;
+    private @Nullable BulkConnection session;
+    private Outcome outcome = Outcome.NOT_APPLIED;
+    private boolean journaled;
+    private long undoSeq;
+
+    /** Ends with {@link #commit}. */
+    interface Body {
+        RestoreResult run(RestoreTransaction transaction) throws IOException;
+    }
+
+    private RestoreTransaction(RestoreTarget target, Workspace workspace, Workspace.Listener lastChance) {
+        this.target = target;
+        this.workspace = workspace;
+        this.lastChance = lastChance;
+    }
+
+    static RestoreResult run(RestoreTarget target, Workspace workspace, Workspace.Listener lastChance, Body body)
+            throws RestoreException {
+        RestoreTransaction transaction = new RestoreTransaction(target, workspace, lastChance);
+        try (BulkConnection main = target.openMain()) {
+            if (RestoreJournal.hasSteps(target.engine())) {
+                throw new EngineException("an earlier restore is not finished yet");
+            }
+            transaction.session = main;
+            return body.run(transaction);
+        } catch (IOException | RuntimeException e) {
+            if (transaction.journaled) {
+                target.fence().unfinished(true);
+            }
+            throw new RestoreException(transaction.outcome, e);
+        } finally {
+            target.fence().applying(false);
+        }
+    }
+
+    BulkConnection session() {
+        return Objects.requireNonNull(session);
+    }
+
+    /** Before {@link #lock}, if a definition may change. */
+    RestoreJournal beginJournal() throws IOException {
+        journal().create();
+        journaled = true;
+        return journal();
+    }
+
+    private RestoreJournal journal() {
+        return new RestoreJournal(session(), target.engine());
+    }
+
+    void closeFence() {
+        target.fence().applying(true);
+    }
+
+    /** Waits for open transactions. */
+    void lock(RestorePlan plan) throws IOException {
+
+        List<String> tables = new ArrayList<>(plan.namesToLock());
+        if (journaled) {
+            tables.add(RestoreJournal.TABLE);
+        }
+        if (!tables.isEmpty()) {
+            awaitLocks(("LOCK TABLES " + String.join(" WRITE, ", tables) + " WRITE").getBytes(StandardCharsets.UTF_8));
+        }
+        if (!plan.live().isCurrent(target.engine().administration(), plan.affectedTables())) {
+            throw new EngineException("the schema changed while the restore waited for its tables; try again");
+        }
+        undoSeq = target.committedSeq().getAsLong();
+    }
+
+    /** In short attempts, so that a cancelled restore gives way soon. */
+    private void awaitLocks(byte[] sql) throws IOException {
+        session().execute("SET lock_wait_timeout=" + ATTEMPT_SECONDS);
+        for (int attempt = 1; ; attempt++) {
+            workspace.report("waiting for open transactions");
+            try {
+                session()
+                        .execute(
+                                new ByteArrayInputStream(sql),
+                                sql.length,
+                                "LOCK TABLES, which waits for open transactions");
+                return;
+            } catch (EngineException e) {
+                if (e.errorCode() != RestoreJournal.LOCK_WAIT_TIMEOUT || attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    void dropTriggers(List<SchemaObject> triggers) throws IOException {
+        List<RestoreStep> drops = triggers.stream().map(RestoreStep::drop).toList();
+        journal()
+                .addUndo(Stream.concat(drops.stream(), triggers.stream().map(RestoreStep::create))
+                        .toList());
+        for (RestoreStep drop : drops) {
+            drop.execute(session());
+        }
+    }
+
+    /** Commits the changed rows together with {@code steps}, and then executes those. */
+    RestoreResult commit(List<RestoreStep> steps, List<TableChange> tables, List<String> definitions)
+            throws IOException {
+        if (journaled) {
+            journal().replace(steps);
+        }
+        lastChance.at("commits");
+        outcome = Outcome.UNKNOWN;
+        session().execute("COMMIT");
+        outcome = Outcome.APPLIED;
+        if (journaled) {
+            session().execute("UNLOCK TABLES");
+            List<String> failures = journal().execute(false);
+            if (!failures.isEmpty()) {
+                outcome = Outcome.INCOMPLETE;
+                throw new EngineException(
+                        String.join("; ", failures) + "; to undo the restore, restore to transaction " + undoSeq);
+            }
+        }
+        return new RestoreResult(undoSeq, target.committedSeq().getAsLong(), tables, definitions);
+    }
+}

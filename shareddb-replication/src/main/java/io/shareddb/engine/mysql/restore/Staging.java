@@ -1,0 +1,122 @@
+package io.shareddb.engine.mysql.restore;
+
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.admin.TableCopy;
+import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.dump.Row;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
+import io.shareddb.engine.mysql.dump.StatementBatch;
+import io.shareddb.engine.mysql.dump.TableChecksum;
+import io.shareddb.engine.mysql.dump.Workspace;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Copies of whole tables in the cluster, which take the place of the live ones by a rename. Each database has one for
+ * its copies, so that tables and constraints keep their names. Foreign keys are added after the rename. One thread.
+ */
+final class Staging {
+    static final String PREFIX = "shareddb_restore_";
+
+    /** The beginning of the step that drops a database of staged tables. */
+    static final String DROP = "DROP DATABASE IF EXISTS " + PREFIX;
+
+    private static final Pattern FOREIGN_KEY = Pattern.compile(",\\n  (CONSTRAINT `.*` FOREIGN KEY .*[^,\\n])");
+
+    private final BulkConnection session;
+    private final BulkConnection source;
+    private final RestoreJournal journal;
+    private final Workspace workspace;
+    private final Map<String, String> databases = new LinkedHashMap<>();
+    private final Set<String> created = new HashSet<>();
+
+    /** @param session on the cluster, with autocommit; not the one that locks tables */
+    Staging(BulkConnection session, BulkConnection source, RestoreJournal journal, Workspace workspace) {
+        this.session = session;
+        this.source = source;
+        this.journal = journal;
+        this.workspace = workspace;
+    }
+
+    /** Copies the tables that {@code plan} creates, unless they are copied already. */
+    void stage(RestorePlan plan) throws IOException {
+        for (SchemaObject table : plan.created(Kind.TABLE)) {
+            if (plan.isStaged(table) && created.add(table.id())) {
+                createSequences(table, plan);
+                copy(table, plan.source().rows(table));
+            }
+        }
+    }
+
+    /** A table cannot be created before the sequences that its defaults name. */
+    private void createSequences(SchemaObject table, RestorePlan plan) throws IOException {
+        for (SchemaObject sequence : plan.created(Kind.SEQUENCE)) {
+            if (table.sql().contains(sequence.quoted())) {
+                Stream<SchemaObject> database = plan.created(Kind.DATABASE).stream()
+                        .filter(one -> one.database().equals(sequence.database()));
+                for (SchemaObject needed :
+                        Stream.concat(database, Stream.of(sequence)).toList()) {
+                    if (plan.live().find(needed).isEmpty() && created.add(needed.id())) {
+                        journal.addUndo(List.of(RestoreStep.drop(needed)));
+                        RestoreStep.create(needed).execute(session);
+                    }
+                }
+            }
+        }
+    }
+
+    private void copy(SchemaObject table, TableCopy rows) throws IOException {
+        String database = databases.get(table.database());
+        if (database == null) {
+            database = PREFIX + UUID.randomUUID().toString().substring(0, 8);
+            journal.addUndo(List.of(drop(database)));
+            session.execute("CREATE DATABASE " + database);
+            databases.put(table.database(), database);
+        }
+        new RestoreStep(
+                        database,
+                        table.settings(),
+                        FOREIGN_KEY.matcher(table.sql()).replaceAll(""))
+                .execute(session);
+        session.execute(Row.SETTINGS);
+        TableName copy = new TableName(
+                database, table.name(), rows.table().type(), rows.table().engine());
+        TableChecksum sent = StatementBatch.copy(
+                source,
+                rows,
+                copy.quoted(),
+                workspace,
+                statement -> session.execute(statement.read(0), statement.size(), "rows of " + table.label()));
+        RowPatch.verify(session, new TableCopy(copy, rows.size(), rows.columns(), rows.rest()), sent, workspace);
+    }
+
+    RestoreStep rename(SchemaObject table) {
+        return RestoreStep.of("RENAME TABLE " + databases.get(table.database()) + "." + Quoting.name(table.name())
+                + " TO " + table.quoted());
+    }
+
+    static Stream<RestoreStep> addForeignKeys(SchemaObject table) {
+        return FOREIGN_KEY
+                .matcher(table.sql())
+                .results()
+                .map(key ->
+                        RestoreStep.create(table.withSql("ALTER TABLE " + table.quoted() + " ADD " + key.group(1))));
+    }
+
+    List<RestoreStep> cleanUp() {
+        return databases.values().stream().map(Staging::drop).toList();
+    }
+
+    private static RestoreStep drop(String database) {
+        return RestoreStep.of("DROP DATABASE IF EXISTS " + database);
+    }
+}

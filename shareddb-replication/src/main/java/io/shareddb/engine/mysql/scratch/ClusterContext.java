@@ -1,0 +1,101 @@
+package io.shareddb.engine.mysql.scratch;
+
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.dump.Schema;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import javax.sql.DataSource;
+
+/**
+ * The parts of the cluster that decide what an uploaded dump means: global variables, defaults of databases, and the
+ * tables that its views use. Thread-safe; each method queries the engine.
+ *
+ * @param engine gives connections to an engine of the cluster
+ */
+public record ClusterContext(Supplier<DataSource> engine) {
+    /** The variables that a client's session inherits, and that shape tables or values. */
+    private static final Set<String> INHERITED = Set.of(
+            "time_zone",
+            "sql_mode",
+            "collation_server",
+            "explicit_defaults_for_timestamp",
+            "auto_increment_increment",
+            "auto_increment_offset",
+            "div_precision_increment",
+            "default_week_format",
+            "lc_time_names",
+            "group_concat_max_len",
+            "foreign_key_checks",
+            "check_constraint_checks",
+            "old_mode",
+            "character_set_collations");
+
+    /** Returns the statement that gives a session the settings of a new client of the cluster. */
+    String sessionSettings() {
+        try (AdminSession session = AdminSession.open(engine.get())) {
+            return session.rows("SHOW GLOBAL VARIABLES").stream()
+                    .filter(row -> INHERITED.contains(AdminSession.text(row, "variable_name")))
+                    .map(row ->
+                            AdminSession.text(row, "variable_name") + "=" + literal(AdminSession.text(row, "value")))
+                    .collect(Collectors.joining(", ", "SET ", ""));
+        }
+    }
+
+    private static String literal(String value) {
+        return value.matches("\\d+") ? value : Quoting.string(value);
+    }
+
+    /** Returns the statement that creates {@code database}, with the cluster's collation if the cluster has it. */
+    String createDatabase(String database) {
+        try (AdminSession session = AdminSession.open(engine.get())) {
+            return "CREATE DATABASE IF NOT EXISTS " + Quoting.name(database)
+                    + session.row("SELECT default_collation_name AS c FROM information_schema.schemata"
+                                    + " WHERE schema_name = " + Quoting.string(database))
+                            .map(row -> " COLLATE " + AdminSession.text(row, "c"))
+                            .orElse("");
+        }
+    }
+
+    /** Returns the cluster's tables and views that the engine's {@code error} about a missing object may refer to. */
+    List<TableName> tablesNamedIn(String error) {
+        try (AdminSession session = AdminSession.open(engine.get())) {
+            return Content.tables(session).stream()
+                    .filter(table -> error.contains("'" + table.database() + "." + table.name() + "'")
+                            || error.endsWith("database '" + table.database() + "'"))
+                    .toList();
+        }
+    }
+
+    /** Returns the statement that creates a view with the columns of {@code table}, which no restore copies. */
+    Optional<String> standIn(TableName table) {
+        try (AdminSession session = AdminSession.open(engine.get())) {
+            String columns = session
+                    .rows("SELECT column_name AS c FROM information_schema.columns WHERE table_schema = "
+                            + Quoting.string(table.database()) + " AND table_name = " + Quoting.string(table.name())
+                            + " ORDER BY ordinal_position")
+                    .stream()
+                    .map(row -> "NULL AS " + Quoting.name(AdminSession.text(row, "c")))
+                    .collect(Collectors.joining(", "));
+            return columns.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of("CREATE SQL SECURITY INVOKER VIEW " + table.quoted() + " AS SELECT " + columns
+                            + " FROM (SELECT 1) AS " + Schema.STAND_IN);
+        }
+    }
+
+    /** Returns the cluster's database that the engine's {@code error} reports as unknown. */
+    Optional<String> databaseNamedIn(String error) {
+        try (AdminSession session = AdminSession.open(engine.get())) {
+            return session.rows("SELECT schema_name AS n FROM information_schema.schemata").stream()
+                    .map(row -> AdminSession.text(row, "n"))
+                    .filter(name -> error.endsWith("database '" + name + "'"))
+                    .findFirst();
+        }
+    }
+}

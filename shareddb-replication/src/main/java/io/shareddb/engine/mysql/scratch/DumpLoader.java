@@ -1,0 +1,278 @@
+package io.shareddb.engine.mysql.scratch;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.dump.DumpException;
+import io.shareddb.engine.mysql.dump.Spool;
+import io.shareddb.engine.mysql.dump.SqlScript;
+import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.sql.ClientCharset;
+import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.protocol.packet.OkPacket;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Executes a dump in a scratch engine. One thread, one dump. */
+public final class DumpLoader {
+    private static final String USER = "shareddb_loader";
+    private static final int HEAD_BYTES = 512;
+    private static final int MAX_DEFINITION_BYTES = 2 << 20;
+    private static final int MAX_PREPARED_LENGTH = 128 << 10;
+    private static final Pattern NOT_ASCII = Pattern.compile("ucs2|utf16|utf32|swe7|filename");
+    private static final Pattern PLAIN_TEXT = Pattern.compile("[\\s -~]*");
+    private static final int MAX_LINES_TOLD = 10;
+    private static final int NO_DATABASE = 1046;
+    private static final int UNKNOWN_DATABASE = 1049;
+    private static final int TABLE_EXISTS = 1050;
+    private static final int UNKNOWN_TABLE = 1146;
+    private static final int UNKNOWN_COLUMN = 1054;
+    private static final int SYNTAX = 1064;
+
+    /** A full disk, a lack of memory, a killed statement: the dump is not at fault. */
+    private static final Set<Integer> OF_THE_MACHINE = Set.of(3, 1021, 1030, 1037, 1041, 1053, 1114, 1317);
+
+    private final ScratchEngine engine;
+    private final boolean trusted;
+    private final Optional<ClusterContext> cluster;
+    private final Map<TableName, String> standIns = new LinkedHashMap<>();
+    private final List<Long> passedOverLines = new ArrayList<>();
+    private long passedOver;
+    private boolean inSystem;
+
+    private DumpLoader(ScratchEngine engine, Optional<ClusterContext> cluster) {
+        this.engine = engine;
+        this.cluster = cluster;
+        this.trusted = cluster.isEmpty();
+    }
+
+    /** Returns a loader for a dump that this cluster has written, which runs with all privileges. */
+    public static DumpLoader ofOwnDump(ScratchEngine engine) {
+        return new DumpLoader(engine, Optional.empty());
+    }
+
+    /** Returns a loader for a file of unknown origin, which means what it would mean to a client of {@code cluster}. */
+    public static DumpLoader ofUpload(ScratchEngine engine, ClusterContext cluster) {
+        return new DumpLoader(engine, Optional.of(cluster));
+    }
+
+    /** The definer of what a dump creates without naming one. */
+    public static Account defaultDefiner() {
+        return new Account(USER, "127.0.0.1");
+    }
+
+    /**
+     * Executes all of it; blocks.
+     *
+     * @param database takes the statements before the first {@code USE}; may be empty
+     * @return warnings for the administrator, such as the statements that were skipped
+     * @throws DumpException with the line of the statement that failed
+     */
+    public Optional<String> load(InputStream sql, String database, Workspace workspace) throws IOException {
+        SqlScript script = new SqlScript(sql);
+        List<String> warnings = new ArrayList<>();
+        try (BulkConnection connection = connect();
+                Spool statement = workspace.spool()) {
+            connection.execute("SET NAMES utf8mb4");
+            if (cluster.isPresent()) {
+                connection.execute(cluster.get().sessionSettings());
+            }
+            while (script.next(statement)) {
+                workspace.report("loading the dump into a scratch engine");
+                try {
+                    if (admit(connection, statement, script.line())) {
+                        execute(connection, statement, database)
+                                .ifPresent(ok ->
+                                        script.backslashEscapes(!ok.status().has(StatusFlag.NO_BACKSLASH_ESCAPES)));
+                        if (!trusted && DumpRules.mayChangeCharset(statement.head(HEAD_BYTES))) {
+                            script.charset(ClientCharset.of(value(connection, "@@character_set_client")));
+                        }
+                    }
+                } catch (EngineException e) {
+                    if (!(trusted || script.isOwnDump())
+                            || e.errorCode() != UNKNOWN_COLUMN
+                            || !statement.head(HEAD_BYTES).matches("(?is)CREATE.* TRIGGER .*")) {
+                        throw failure(e, script.line());
+                    }
+                    passOver(script.line()); // the trigger has outlived a column, and was broken in the cluster too
+                }
+            }
+            if (isInTransaction(connection)) {
+                connection.execute("ROLLBACK");
+                warnings.add("The dump ends in an open transaction, which was rolled back.");
+            }
+        }
+        standIns.values().forEach(this::keepStandIn);
+        if (script.endedWithoutDelimiter()) {
+            warnings.add("The last statement has no delimiter, so the file may be truncated.");
+        }
+        if (passedOver > 0) {
+            warnings.add(passedOver
+                    + (trusted || script.isOwnDump()
+                            ? " invalid triggers"
+                            : " statements about accounts, settings or system tables")
+                    + " were skipped, the first of them on lines " + passedOverLines + ".");
+        }
+        return warnings.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", warnings));
+    }
+
+    private static boolean isInTransaction(BulkConnection connection) throws IOException {
+        byte[] sql = "DO 0".getBytes(StandardCharsets.US_ASCII);
+        return connection
+                .execute(new ByteArrayInputStream(sql), sql.length, "DO 0")
+                .orElseThrow()
+                .status()
+                .has(StatusFlag.IN_TRANSACTION);
+    }
+
+    private void passOver(long line) {
+        if (passedOver++ < MAX_LINES_TOLD) {
+            passedOverLines.add(line);
+        }
+    }
+
+    private BulkConnection connect() throws IOException {
+        EngineAccess access = engine.access();
+        if (trusted) {
+            return BulkConnection.open(access);
+        }
+        Credentials account = engine.addAccount(USER, "ALL");
+        String to = " ON *.* TO " + defaultDefiner().quoted();
+        try {
+            engine.execute("GRANT /*M!100502 SET USER */ /*!80200 SET_ANY_DEFINER */" + to);
+        } catch (EngineException e) {
+            if (e.errorCode() != SYNTAX) {
+                throw e;
+            }
+            engine.execute("GRANT SET_USER_ID" + to); // its name before MySQL 8.2
+        }
+        return BulkConnection.open(new InetSocketAddress(access.host(), access.port()), account, Map.of());
+    }
+
+    private boolean admit(BulkConnection connection, Spool statement, long line) throws IOException {
+        String head = statement.head(HEAD_BYTES);
+        if (DumpRules.addsRows(head) && !inSystem) {
+            return true;
+        }
+        inSystem = !trusted && DumpRules.inSystem(head, inSystem);
+        if (!trusted && DumpRules.passesOver(head, inSystem)) {
+            passOver(line);
+            return false;
+        }
+        if (!trusted && statement.size() <= MAX_DEFINITION_BYTES && head.contains(EngineAccess.OPERATOR)) {
+            String bytes = new String(statement.read(0).readAllBytes(), StandardCharsets.ISO_8859_1);
+            statement.clear();
+            statement.write(DumpRules.withoutOperatorAsDefiner(bytes).getBytes(StandardCharsets.ISO_8859_1));
+            head = statement.head(HEAD_BYTES);
+        }
+        Optional<String> variable = statement.size() < HEAD_BYTES ? DumpRules.preparedVariable(head) : Optional.empty();
+        Optional<String> refusal = statement.size() > MAX_DEFINITION_BYTES
+                ? Optional.of("only INSERT and REPLACE may be longer than 2 MB")
+                : variable.isPresent()
+                        ? refusalOfPrepared(connection, variable.get())
+                        : DumpRules.refusal(statement.head(MAX_DEFINITION_BYTES));
+        if (!trusted && refusal.isPresent()) {
+            throw new DumpException("line " + line + ": " + refusal.get());
+        }
+        Account.definerOf(head)
+                .filter(definer -> !definer.equals(defaultDefiner()))
+                .ifPresent(engine::addDefiner);
+        return true;
+    }
+
+    /** Accepts only plain ASCII, because the engine could decode other bytes differently from these rules. */
+    private static Optional<String> refusalOfPrepared(BulkConnection connection, String variable) throws IOException {
+        String charsets = value(connection, "CONCAT(CHARSET(" + variable + "), @@character_set_connection)");
+        String hex = value(connection, "IFNULL(HEX(LEFT(" + variable + ", " + MAX_PREPARED_LENGTH + ")), '')");
+        String text = new String(HexFormat.of().parseHex(hex), StandardCharsets.ISO_8859_1);
+        if (NOT_ASCII.matcher(charsets).find() || !PLAIN_TEXT.matcher(text).matches()) {
+            return Optional.of("the prepared text is not plain ASCII");
+        }
+        return text.length() >= MAX_PREPARED_LENGTH
+                ? Optional.of("the prepared text is too long")
+                : DumpRules.refusal(text);
+    }
+
+    /** Reads an expression as UTF-8, whatever character set the dump has chosen for results. */
+    private static String value(BulkConnection connection, String expression) throws IOException {
+        return String.valueOf(connection
+                .rows("SELECT CAST(CONVERT(" + expression + " USING utf8mb4) AS BINARY) LIMIT 1")
+                .get(0)
+                .get(0));
+    }
+
+    /** Creates the cluster's databases, or stand-ins for its tables, only if a statement needs them. */
+    private Optional<OkPacket> execute(BulkConnection connection, Spool statement, String database) throws IOException {
+        try {
+            return connection.execute(statement.read(0), statement.size(), "a statement of the dump");
+        } catch (EngineException e) {
+            if (e.errorCode() == NO_DATABASE && !database.isEmpty()) {
+                connection.execute(cluster.map(context -> context.createDatabase(database))
+                        .orElse("CREATE DATABASE IF NOT EXISTS " + Quoting.name(database)));
+                connection.execute("USE " + Quoting.name(database));
+                return execute(connection, statement, "");
+            }
+            boolean missing = e.errorCode() == UNKNOWN_TABLE || e.errorCode() == UNKNOWN_DATABASE;
+            List<TableName> tables = missing && cluster.isPresent() && DumpRules.createsView(statement.head(HEAD_BYTES))
+                    ? cluster.get().tablesNamedIn(String.valueOf(e.getMessage()))
+                    : List.of();
+            if (tables.isEmpty()) {
+                String existing = cluster.filter(context -> e.errorCode() == UNKNOWN_DATABASE)
+                        .flatMap(context -> context.databaseNamedIn(String.valueOf(e.getMessage())))
+                        .orElseThrow(() -> e);
+                connection.execute(cluster.orElseThrow().createDatabase(existing));
+                return execute(connection, statement, database);
+            }
+            tables.forEach(this::createStandIn);
+            try {
+                return execute(connection, statement, database);
+            } finally { // no other statement may read a stand-in, which lacks the rows
+                tables.forEach(table -> engine.execute("DROP VIEW IF EXISTS " + table.quoted()));
+            }
+        }
+    }
+
+    private void createStandIn(TableName table) {
+        ClusterContext context = cluster.orElseThrow();
+        String sql = context.standIn(table).orElseThrow(() -> new EngineException(table.quoted() + " has no columns"));
+        engine.execute(context.createDatabase(table.database()), sql);
+        standIns.put(table, sql);
+    }
+
+    /** Keeps the views of the dump valid, unless the dump has meanwhile defined the table or dropped its database. */
+    private void keepStandIn(String sql) {
+        try {
+            engine.execute(sql);
+        } catch (EngineException e) {
+            if (e.errorCode() != TABLE_EXISTS && e.errorCode() != UNKNOWN_DATABASE) {
+                throw e;
+            }
+        }
+    }
+
+    private static IOException failure(EngineException refusal, long line) {
+        int code = refusal.errorCode();
+        String message = "line " + line + ": error " + code + ": "
+                + Objects.requireNonNullElse(refusal.getCause(), refusal).getMessage()
+                + (code == NO_DATABASE ? "; name a database when you upload the dump" : "");
+        return code == 0 || OF_THE_MACHINE.contains(code)
+                ? new IOException(message, refusal)
+                : new DumpException(message, refusal);
+    }
+}

@@ -1,0 +1,133 @@
+package io.shareddb.engine.mysql.scratch;
+
+import io.netty.channel.EventLoopGroup;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineState;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.EventStates;
+import io.shareddb.engine.mysql.admin.GlobalVariables;
+import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.history.TransactionDecoder;
+import io.shareddb.engine.mysql.relay.AppliedWait;
+import io.shareddb.engine.mysql.relay.BinlogServer;
+import io.shareddb.engine.mysql.relay.RelayConfig;
+import io.shareddb.log.archive.TransactionArchive;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.position.EnginePosition;
+import io.shareddb.protocol.transport.EventLoops;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+/**
+ * Brings a scratch engine forward with its own applier, as a follower is. The calling thread reads no file of the log,
+ * so it may be interrupted.
+ *
+ * @param from what the engine holds, as its family writes it
+ * @param to the position after the transaction {@code toSeq}
+ */
+public record LogReplay(TransactionArchive archive, String from, EnginePosition to, long toSeq) {
+    private static final Duration READ_LIMIT = Duration.ofSeconds(5);
+    private static final int MAX_RECORD_BYTES = 4096;
+    private static final Duration LOOK = Duration.ofMillis(200);
+
+    /** Blocks until the engine holds exactly {@code toSeq}; {@code sent} hears the last transaction that it got. */
+    public void into(ScratchEngine scratch, Workspace workspace, LongConsumer sent) throws IOException {
+        MySqlFlavor family = scratch.family();
+        Engine engine = family.administer(scratch.access());
+        UpTo applier = new UpTo(engine, toSeq);
+        EventLoopGroup loop = EventLoops.start(1, "replay");
+        try (BinlogServer relay =
+                new BinlogServer(RelayConfig.onLoopback(), family, archive, applier, loop, new SecureRandom())) {
+            Map<String, String> eventStates;
+            try (AdminSession session = AdminSession.open(scratch.access().administration())) {
+                eventStates = EventStates.present(session);
+            }
+            engine.assumePosition(family.position(from));
+            engine.follow(relay.address(), family.position(from));
+            scratch.execute("SET GLOBAL innodb_flush_log_at_trx_commit=0");
+            while (!engine.awaitApplied(to, LOOK)) {
+                workspace.report("replaying the transaction history up to transaction " + toSeq);
+                sent.accept(relay.served());
+                EngineState state = applier.state();
+                if (!state.following()) {
+                    throw new EngineException("cannot replay the transaction history after "
+                            + state.applied().text() + ": "
+                            + state.followError().orElse("the applier stopped"));
+                }
+            }
+            engine.stopFollowing();
+            scratch.execute("SET GLOBAL read_only=0");
+            try (AdminSession session = AdminSession.open(scratch.access().administration())) {
+
+                EventStates.restore(session, () -> CompletableFuture.supplyAsync(
+                                () -> replayEventStates(eventStates, family.position(from)), loop)
+                        .join());
+            }
+        } finally {
+            var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    /**
+     * Applies the leader's records of events to {@code states}, because a scratch engine skips the table that holds
+     * them.
+     * The leader records a change in the transaction after it, so this reads one transaction beyond the target.
+     */
+    private Map<String, String> replayEventStates(Map<String, String> states, EnginePosition start) {
+        long last = Math.min(toSeq + 1, archive.committed().seq());
+        long first = archive.resolve(start).nextSeq();
+        try (TransactionCursor cursor = archive.read(first)) {
+            for (long seq = first; seq <= last; seq++) {
+                TransactionRecord next = Objects.requireNonNull(cursor.next(READ_LIMIT), "a committed transaction");
+                TransactionDecoder.read(next, MAX_RECORD_BYTES, (table, change) -> {
+                    if (table.name().equals("mysql." + GlobalVariables.NAME)) {
+                        Optional.ofNullable(change.before())
+                                .ifPresent(row -> states.remove(String.valueOf(row.get(0))));
+                        Optional.ofNullable(change.after())
+                                .ifPresent(row -> states.put(String.valueOf(row.get(0)), String.valueOf(row.get(1))));
+                    }
+                });
+            }
+            return states;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new EngineException("interrupted while reading the status of scheduled events", e);
+        }
+    }
+
+    /** Admits nothing after the transaction {@code lastSeq}. */
+    private record UpTo(Engine engine, long lastSeq) implements AppliedWait {
+        @Override
+        public boolean await(EnginePosition position, Duration timeout) {
+            return engine.awaitApplied(position, timeout);
+        }
+
+        @Override
+        public synchronized long prepareForDefinition(long known) {
+            return engine.prepareForDefinition(known);
+        }
+
+        /** Never that of a moment in which the applier is restarted. */
+        synchronized EngineState state() {
+            return engine.state();
+        }
+
+        @Override
+        public boolean admits(long seq, Duration timeout) throws InterruptedException {
+            if (seq > lastSeq) {
+                TimeUnit.NANOSECONDS.sleep(timeout.toNanos()); // as at the end of any history
+            }
+            return seq <= lastSeq;
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package io.shareddb.engine.mysql.scratch;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.dump.RowScan;
+import io.shareddb.engine.mysql.dump.Schema;
+import io.shareddb.engine.mysql.dump.SchemaObject;
+import io.shareddb.engine.mysql.dump.TableChecksum;
+import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.engine.mysql.managed.LeftoverProcess;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.Folders;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An engine on loopback that belongs to no cluster, syncs nothing, and is deleted when it is closed. It has no copy of
+ * the cluster's accounts: definers get locked accounts that reach the data and nothing else. Thread-safe.
+ */
+public final class ScratchEngine implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ScratchEngine.class);
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final String LOOPBACK = "127.0.0.1";
+    private static final List<String> OPTIONS = List.of(
+            "--skip-log-bin",
+            "--innodb-doublewrite=0",
+            "--innodb-flush-log-at-trx-commit=0",
+            "--innodb-strict-mode=0",
+            "--local-infile=0",
+            "--loose-skip-symbolic-links",
+            "--max-allowed-packet=1G",
+            "--skip-automatic-sp-privileges",
+            "--replicate-wild-ignore-table=mysql.%"); // which also skips statements about accounts
+
+    private final Path directory;
+    private final ManagedEngine engine;
+    private final Set<Account> definers = ConcurrentHashMap.newKeySet();
+
+    /**
+     * How scratch engines are run.
+     *
+     * @param cache holds the template of fresh data
+     */
+    public record Program(EngineBinaries binaries, Path cache, DataSourceFactory connections) {}
+
+    private ScratchEngine(Path directory, ManagedEngine engine) {
+        this.directory = directory;
+        this.engine = engine;
+    }
+
+    /** Starts an empty, writable engine in a new folder of {@code parent}. */
+    public static ScratchEngine start(Program program, Path parent) throws IOException, InterruptedException {
+        Path directory = Files.createDirectories(parent.resolve(secret().substring(0, 8)));
+        List<String> options = new ArrayList<>(OPTIONS);
+        options.add("--secure-file-priv=" + Files.createDirectory(directory.resolve("files")));
+        Credentials unused = new Credentials("unused", secret());
+        ScratchEngine scratch = new ScratchEngine(
+                directory,
+                new ManagedEngine(ManagedEngineConfig.of(
+                                directory,
+                                program.cache(),
+                                program.binaries(),
+                                freePort(),
+                                unused,
+                                program.connections())
+                        .withOptions(options)));
+        try {
+            scratch.engine.start();
+            scratch.execute("SET GLOBAL read_only=0", "DROP USER unused");
+            return scratch;
+        } catch (InterruptedException | RuntimeException e) {
+            scratch.close();
+            throw e;
+        }
+    }
+
+    /** Ends and deletes the engines that a killed operator has left in {@code parent}. */
+    public static void deleteLeftovers(Path parent) throws IOException, InterruptedException {
+        if (Files.isDirectory(parent)) {
+            try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent)) {
+                for (Path folder : folders) {
+                    LeftoverProcess.end(folder.resolve("data"));
+                    Folders.delete(folder);
+                }
+            }
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    private static String secret() {
+        byte[] bytes = new byte[16];
+        RANDOM.nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    public EngineAccess access() {
+        return engine.access();
+    }
+
+    public boolean alive() {
+        return engine.alive();
+    }
+
+    MySqlFlavor family() {
+        return engine.family();
+    }
+
+    /** Makes an account with a random password and {@code privileges} on all databases but the system's. */
+    public Credentials addAccount(String user, String privileges) {
+        Credentials credentials = new Credentials(user, secret());
+        Account account = new Account(user, LOOPBACK);
+        execute(
+                "DROP USER IF EXISTS " + account.quoted(),
+                "CREATE USER " + account.quoted() + " IDENTIFIED BY " + Quoting.string(credentials.password()));
+        grant(account, privileges);
+        return credentials;
+    }
+
+    /** Lets the views, triggers and routines of {@code account} work. */
+    public void addDefiner(Account account) {
+        if (!account.isInternal() && definers.add(account)) {
+            execute(
+                    account.host().isEmpty()
+                            ? "CREATE ROLE IF NOT EXISTS " + account.quoted()
+                            : "CREATE USER IF NOT EXISTS " + account.quoted() + " ACCOUNT LOCK");
+            grant(account, "ALL");
+        }
+    }
+
+    /** A grant on one database takes the place of a grant on a pattern, so a harmless one shields the system. */
+    private void grant(Account account, String privileges) {
+        execute(
+                "GRANT " + privileges + " ON `%`.* TO " + account.quoted(),
+                "GRANT SHOW VIEW ON mysql.* TO " + account.quoted(),
+                "GRANT SHOW VIEW ON sys.* TO " + account.quoted());
+    }
+
+    /** Executes statements with all privileges. */
+    public void execute(String... statements) {
+        try (AdminSession session = AdminSession.open(access().administration())) {
+            List.of(statements).forEach(session::execute);
+        }
+    }
+
+    /** Reads all tables. */
+    public List<TableChecksum> checksums(Workspace workspace) throws IOException {
+        Schema schema = Schema.read(access().administration(), database -> true);
+        List<TableChecksum> checksums = new ArrayList<>();
+        try (BulkConnection connection = RowScan.prepare(BulkConnection.open(access()))) {
+            for (SchemaObject table : schema.objects(SchemaObject.Kind.TABLE)) {
+                checksums.add(RowScan.checksum(connection, schema.rows(table), workspace)
+                        .with(RowScan.engineDigest(connection, schema.rows(table))));
+            }
+        }
+        return checksums;
+    }
+
+    @Override
+    public synchronized void close() {
+        boolean interrupted = Thread.interrupted(); // or the files would be deleted before the process has ended
+        try {
+            engine.close();
+            Folders.delete(directory);
+        } catch (IOException | EngineException e) {
+            log.warn("cannot delete {}; it remains until the next start: {}", directory, FailureText.of(e));
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

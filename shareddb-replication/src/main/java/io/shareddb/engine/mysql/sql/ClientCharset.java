@@ -1,0 +1,166 @@
+package io.shareddb.engine.mysql.sql;
+
+import java.util.BitSet;
+
+/**
+ * The character sets of clients, as far as they decide where a string ends: in some, the second byte of a character may
+ * be that of a backslash or a quote. Engines take it for a part of the character.
+ *
+ * @see <a href="https://dev.mysql.com/doc/refman/en/charset-asian-sets.html">manual</a>
+ */
+public enum ClientCharset {
+    /** No byte of a longer character looks like ASCII. */
+    PLAIN,
+    BIG5,
+    GBK,
+    /** {@code cp932} too. */
+    SJIS,
+    GB18030;
+
+    /** Added to a hidden byte. */
+    private static final int HIDDEN = 0x80;
+
+    /** Added to a marked byte; these characters are for private use, so none of them comes from a byte of its own. */
+    private static final int MARKED = 0xf700;
+
+    /**
+     * That of a session.
+     *
+     * @param name a value of {@code character_set_client}
+     */
+    public static ClientCharset of(String name) {
+        return switch (name) {
+            case "big5" -> BIG5;
+            case "gbk" -> GBK;
+            case "sjis", "cp932" -> SJIS;
+            case "gb18030" -> GB18030;
+            default -> PLAIN;
+        };
+    }
+
+    /**
+     * That of a login.
+     *
+     * @param id of a collation
+     */
+    public static ClientCharset ofCollation(int id) {
+        return switch (id) {
+            case 1, 84 -> BIG5;
+            case 28, 87 -> GBK;
+            case 13, 88, 95, 96 -> SJIS;
+            case 248, 249, 250 -> GB18030;
+            default -> PLAIN;
+        };
+    }
+
+    /**
+     * The same text for reading its grammar: of characters of several bytes, none looks like ASCII.
+     *
+     * @param sql one character for each byte
+     */
+    public String hideTrailingBytes(String sql) {
+        return withTrailingBytes(sql, HIDDEN);
+    }
+
+    /** Works like {@link #hideTrailingBytes}, but returns a view of {@code sql} that takes one bit for each byte. */
+    public CharSequence hideTrailingBytesInView(CharSequence sql) {
+        if (this == PLAIN) {
+            return sql;
+        }
+        BitSet trailing = new BitSet(sql.length());
+        int at = 0;
+        while (at < sql.length()) {
+            int length = lengthAt(sql, at);
+            trailing.set(at + 1, at + length);
+            at += length;
+        }
+        return new HidingView(sql, trailing, 0, sql.length());
+    }
+
+    private record HidingView(CharSequence sql, BitSet trailing, int offset, int length) implements CharSequence {
+        @Override
+        public char charAt(int index) {
+            char c = sql.charAt(offset + index);
+            return trailing.get(offset + index) ? (char) (c | HIDDEN) : c;
+        }
+
+        @Override
+        public CharSequence subSequence(int start, int end) {
+            return new HidingView(sql, trailing, offset + start, end - start);
+        }
+
+        @Override
+        public String toString() {
+            return new StringBuilder(length).append(this, 0, length).toString();
+        }
+    }
+
+    /** The same for a text that is to be changed: {@link #unmarkTrailingBytes} gives the characters back. */
+    public String markTrailingBytes(String sql) {
+        return withTrailingBytes(sql, MARKED);
+    }
+
+    /** Undoes {@link #markTrailingBytes} in whatever was made of the text. */
+    public static String unmarkTrailingBytes(String sql) {
+        StringBuilder bytes = null;
+        for (int i = 0; i < sql.length(); i++) {
+            if (sql.charAt(i) >= MARKED && sql.charAt(i) < MARKED + 128) {
+                bytes = bytes == null ? new StringBuilder(sql) : bytes;
+                bytes.setCharAt(i, (char) (sql.charAt(i) - MARKED));
+            }
+        }
+        return bytes == null ? sql : bytes.toString();
+    }
+
+    private String withTrailingBytes(String sql, int added) {
+        if (this == PLAIN) {
+            return sql;
+        }
+        StringBuilder hidden = null;
+        int at = 0;
+        while (at < sql.length()) {
+            int length = lengthAt(sql, at);
+            for (int i = at + 1; i < at + length; i++) {
+                if (sql.charAt(i) < 128) {
+                    hidden = hidden == null ? new StringBuilder(sql) : hidden;
+                    hidden.setCharAt(i, (char) (sql.charAt(i) + added));
+                }
+            }
+            at += length;
+        }
+        return hidden == null ? sql : hidden.toString();
+    }
+
+    /** Bytes of the character there; 1 where the engine would not take it for a longer one. */
+    private int lengthAt(CharSequence sql, int at) {
+        char first = sql.charAt(at);
+        if (first < 0x81 || at + 1 >= sql.length()) {
+            return 1;
+        }
+        char second = sql.charAt(at + 1);
+        boolean two = isPair(first, second);
+        boolean four = this == GB18030
+                && at + 3 < sql.length()
+                && isIn(second, 0x30, 0x39)
+                && isIn(sql.charAt(at + 2), 0x81, 0xfe)
+                && isIn(sql.charAt(at + 3), 0x30, 0x39);
+        return two ? 2 : four ? 4 : 1;
+    }
+
+    /** Tells whether two bytes, each 0 to 255, are one character. */
+    public boolean isPair(int first, int second) {
+        return first >= 0x81
+                && switch (this) {
+                    case PLAIN -> false;
+                    case BIG5 -> isIn(first, 0xa1, 0xf9) && (isIn(second, 0x40, 0x7e) || isIn(second, 0xa1, 0xfe));
+                    case GBK, GB18030 -> first <= 0xfe && (isIn(second, 0x40, 0x7e) || isIn(second, 0x80, 0xfe));
+                    case SJIS ->
+                        (first <= 0x9f || isIn(first, 0xe0, 0xfc))
+                                && (isIn(second, 0x40, 0x7e) || isIn(second, 0x80, 0xfc));
+                };
+    }
+
+    private static boolean isIn(int value, int from, int to) {
+        return value >= from && value <= to;
+    }
+}

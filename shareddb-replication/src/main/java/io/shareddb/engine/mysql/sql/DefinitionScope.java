@@ -1,0 +1,106 @@
+package io.shareddb.engine.mysql.sql;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * What one logged statement defines, as far as engines could come to different results.
+ *
+ * @param tables their {@linkplain NameKey keys}; may include names that are no tables
+ */
+public record DefinitionScope(Kind kind, List<String> tables) {
+    private static final Set<String> OBJECTS = Set.of(
+            "TABLE",
+            "TABLES",
+            "INDEX",
+            "DATABASE",
+            "SCHEMA",
+            "USER",
+            "ROLE",
+            "VIEW",
+            "TRIGGER",
+            "PROCEDURE",
+            "FUNCTION",
+            "EVENT",
+            "PACKAGE");
+    private static final Set<String> VERBS = Set.of("CREATE", "ALTER", "RENAME");
+    private static final Set<String> BEFORE_TABLE = Set.of("TABLE", "TABLES", "EXISTS", "RENAME", "TO", "AS");
+
+    /** What may differ. */
+    public enum Kind {
+        NOTHING,
+        ACCOUNTS,
+        DATABASES,
+        /** The definitions of tables. */
+        TABLES,
+        /** Their rows as well. */
+        ROWS,
+        /** Whatever differed in one of the tables may now differ in another. */
+        NAMES
+    }
+
+    public DefinitionScope {
+        tables = List.copyOf(tables);
+    }
+
+    /** Of {@code sql}, which ran in {@code database}. */
+    public static DefinitionScope of(String database, String sql) {
+        StatementTokens tokens = new StatementTokens(sql, true).unlimited();
+        int at = tokens.is(1, "STATEMENT") ? find(tokens, 0, Set.of("FOR")) + 1 : 0;
+        String verb = tokens.get(at).upper();
+        if (!VERBS.contains(verb)) {
+            return new DefinitionScope(
+                    verb.equals("GRANT") || verb.equals("REVOKE") ? Kind.ACCOUNTS : Kind.NOTHING, List.of());
+        }
+        int object = find(tokens, at, OBJECTS);
+        return switch (tokens.get(object).upper()) {
+            case "USER", "ROLE" -> new DefinitionScope(Kind.ACCOUNTS, List.of());
+            case "DATABASE", "SCHEMA" -> new DefinitionScope(Kind.DATABASES, List.of());
+            case "INDEX" ->
+                new DefinitionScope(
+                        tokens.contains(object, tokens.size(), "COPY") ? Kind.ROWS : Kind.TABLES,
+                        List.of(table(tokens, find(tokens, object, Set.of("ON")) + 1, database)));
+            case "TABLE", "TABLES" -> ofTables(tokens, verb, object, database);
+            default -> new DefinitionScope(Kind.NOTHING, List.of());
+        };
+    }
+
+    private static DefinitionScope ofTables(StatementTokens tokens, String verb, int from, String database) {
+        boolean renames = verb.equals("RENAME");
+        List<String> tables = IntStream.range(from, tokens.size())
+                .filter(at -> isAmong(tokens, at, BEFORE_TABLE) || (renames && tokens.isSymbol(at, ',')))
+                .mapToObj(at -> table(tokens, at + 1, database))
+                .toList();
+        if (renames) {
+            return new DefinitionScope(Kind.NAMES, tables);
+        }
+        int change = from + (tokens.isSymbol(from + 2, '.') ? 4 : 2);
+        return new DefinitionScope(
+                verb.equals("CREATE") || computesNothing(tokens, change) ? Kind.TABLES : Kind.ROWS, tables);
+    }
+
+    /** Dumps and nightly jobs do this to large tables. */
+    private static boolean computesNothing(StatementTokens tokens, int change) {
+        return (tokens.is(change + 1, "KEYS") && tokens.isEnd(change + 2))
+                || (tokens.is(change + 1, "PARTITION") && isAmong(tokens, change, Set.of("ADD", "DROP", "TRUNCATE")));
+    }
+
+    private static String table(StatementTokens tokens, int at, String database) {
+        return tokens.isSymbol(at + 1, '.')
+                ? NameKey.of(tokens.get(at).text(), tokens.get(at + 2).text())
+                : NameKey.of(database, tokens.get(at).text());
+    }
+
+    private static int find(StatementTokens tokens, int from, Set<String> keywords) {
+        return IntStream.range(from, tokens.size())
+                .filter(at -> isAmong(tokens, at, keywords))
+                .findFirst()
+                .orElse(tokens.size());
+    }
+
+    private static boolean isAmong(StatementTokens tokens, int at, Set<String> keywords) {
+        return tokens.get(at).kind() == SqlTokens.Kind.WORD
+                && keywords.contains(tokens.get(at).upper());
+    }
+}

@@ -1,0 +1,70 @@
+package io.shareddb.engine.mysql.sql;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A column that an {@code ALTER TABLE} adds. Immutable.
+ *
+ * @param name as it stands in the text
+ * @param unquoted the same without quotes
+ * @param unlessExists the text has {@code IF NOT EXISTS}
+ * @param definition all that follows the name
+ * @param type the beginning of that, with the character set
+ * @param after the column that {@code AFTER} names, unquoted; the empty string for {@code FIRST}
+ */
+public record NewColumn(
+        String name,
+        String unquoted,
+        boolean unlessExists,
+        String definition,
+        String type,
+        boolean notNull,
+        DefaultExpression value,
+        Optional<String> after) {
+    private static final Set<String> ATTRIBUTES =
+            Set.of(("NOT NULL DEFAULT ON UNIQUE PRIMARY KEY COMMENT INVISIBLE CHECK"
+                            + " CONSTRAINT REFERENCES WITH WITHOUT COLLATE AS GENERATED AUTO_INCREMENT FIRST AFTER")
+                    .split(" "));
+
+    /** The name as {@link DefaultExpression.Part#name} has it. */
+    public boolean isCalled(String other) {
+        return unquoted.equalsIgnoreCase(other);
+    }
+
+    NewColumn withDefault(DefaultExpression other) {
+        return new NewColumn(name, unquoted, unlessExists, definition, type, notNull, other, after);
+    }
+
+    static NewColumn parse(StatementTokens tokens, int from, int to, boolean unlessExists, boolean settings) {
+        int not = tokens.find(from + 1, to, Set.of("NOT"));
+        return new NewColumn(
+                tokens.text(from, from + 1),
+                tokens.get(from).text(),
+                unlessExists,
+                tokens.withoutComments(from + 1, to),
+                tokens.withoutComments(from + 1, tokens.find(from + 1, to, ATTRIBUTES)),
+                not < to && !tokens.is(not - 1, "IS") && tokens.is(not + 1, "NULL"),
+                defaultIn(tokens, from + 1, to, settings),
+                tokens.is(to - 2, "AFTER") && to - 2 > from
+                        ? Optional.of(tokens.get(to - 1).text())
+                        : Optional.of("").filter(first -> tokens.is(to - 1, "FIRST")));
+    }
+
+    static DefaultExpression defaultIn(StatementTokens tokens, int from, int to, boolean settings) {
+        int begin = tokens.find(from, to, Set.of("DEFAULT")) + 1;
+        if (begin >= to) {
+            return DefaultExpression.NULL;
+        }
+        int next = tokens.find(begin + 1, to, Set.of("DEFAULT"));
+        while (next + 1 < to && !tokens.is(next - 1, "SERIAL") && !tokens.is(next - 1, "COLLATE")) { // the last counts
+            begin = next + 1;
+            next = tokens.find(begin + 1, to, Set.of("DEFAULT"));
+        }
+        int last = tokens.isSymbol(begin, '(') ? tokens.closing(begin) : begin;
+        for (int at = begin; tokens.is(begin, "CASE") && at < to; at++) {
+            last = tokens.is(at, "END") ? at : last;
+        }
+        return DefaultExpression.parse(tokens, begin, tokens.find(last + 1, to, ATTRIBUTES), settings);
+    }
+}

@@ -1,0 +1,73 @@
+package io.shareddb.engine.mysql.sql;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The names in a text through which it may run stored programs. Statements that only define something do not count.
+ *
+ * @param keys as {@link NameKey} makes them; include keywords
+ * @param dynamic some stand in a string, which may be executed later
+ */
+public record UsedNames(Set<String> keys, boolean dynamic) {
+    private static final Set<String> RUN_NOTHING = Set.of(
+            "create",
+            "alter",
+            "drop",
+            "rename",
+            "truncate",
+            "grant",
+            "revoke",
+            "show",
+            "lock",
+            "analyze",
+            "check",
+            "optimize");
+    private static final Set<String> BODIES = Set.of("procedure", "function", "trigger", "event", "package", "view");
+    private static final Pattern NAME = Pattern.compile("`([^`]{1,200})`|[\\w$\\x80-\\uffff]++");
+
+    /** Of one statement or several. */
+    public static UsedNames of(String sql, boolean backslashEscapes) {
+        Set<String> keys = new HashSet<>();
+        SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
+        String verb = "";
+        boolean dynamic = false;
+        while (tokens.advance() != SqlTokens.Kind.END) {
+            if (tokens.isSymbol(';')) {
+                verb = "";
+            } else if (tokens.kind() == SqlTokens.Kind.STRING && (verb.equals("prepare") || verb.equals("execute"))) {
+                dynamic = true;
+                keys.addAll(anywhereIn(tokens.text()));
+            } else if (isName(tokens, sql)) {
+                String key = NameKey.of(tokens.text());
+                if (verb.equals("create") && BODIES.contains(key)) {
+                    break;
+                }
+                verb = verb.isEmpty() || (verb.equals("create") && tokens.is("SELECT")) ? key : verb;
+                if (!RUN_NOTHING.contains(verb)) {
+                    keys.add(key);
+                }
+            }
+        }
+        return new UsedNames(keys, dynamic);
+    }
+
+    private static boolean isName(SqlTokens tokens, String sql) {
+        return switch (tokens.kind()) {
+            case NAME -> true;
+            case WORD -> !sql.substring(tokens.begin(), tokens.mark()).chars().allMatch(Character::isDigit);
+            case STRING -> sql.charAt(tokens.begin()) == '"'; // with ANSI_QUOTES
+            default -> false;
+        };
+    }
+
+    /** The keys of all words and quoted names, also of those in strings and comments. */
+    public static Set<String> anywhereIn(String text) {
+        return NAME.matcher(text)
+                .results()
+                .map(name -> NameKey.of(name.group(1) == null ? name.group() : name.group(1)))
+                .collect(Collectors.toSet());
+    }
+}

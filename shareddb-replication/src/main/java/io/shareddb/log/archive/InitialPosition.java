@@ -1,0 +1,24 @@
+package io.shareddb.log.archive;
+
+import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.Gtid;
+
+/** The position before any epoch was opened: which family of engine will write is not known yet. */
+enum InitialPosition implements EnginePosition {
+    POSITION;
+
+    @Override
+    public String text() {
+        return "";
+    }
+
+    @Override
+    public boolean contains(Gtid gtid) {
+        return false;
+    }
+
+    @Override
+    public EnginePosition plus(Gtid gtid) {
+        throw new IllegalStateException("transaction " + gtid.text() + " before any epoch was opened");
+    }
+}

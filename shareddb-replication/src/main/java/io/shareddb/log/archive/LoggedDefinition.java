@@ -1,0 +1,44 @@
+package io.shareddb.log.archive;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.shareddb.protocol.binlog.Checksum;
+import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.binlog.QueryEvent;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * A statement that the log holds as text, so that each engine executes it itself.
+ *
+ * @param database current when it ran; empty for none
+ * @param sql one character for each byte; may contain passwords
+ */
+public record LoggedDefinition(long seq, String database, String sql) {
+    /** The statement that {@code whole} begins with; empty for a transaction of rows. */
+    static Optional<LoggedDefinition> in(long seq, ByteBuffer whole) {
+        ByteBuf events = Unpooled.wrappedBuffer(whole);
+        while (events.readableBytes() >= EventHeader.BYTES && EventHeader.type(events) != EventType.TABLE_MAP) {
+            long length = EventHeader.length(events);
+            if (length < EventHeader.BYTES || length > events.readableBytes()) {
+                break;
+            }
+            ByteBuf event = events.readSlice((int) length);
+            if (EventHeader.type(event) == EventType.QUERY) {
+                return of(seq, event);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<LoggedDefinition> of(long seq, ByteBuf event) {
+        if (QueryEvent.text(event, Checksum.CRC32).readableBytes() <= "BEGIN".length()) {
+            return Optional.empty();
+        }
+        QueryEvent query = QueryEvent.read(event, Checksum.CRC32);
+        return Optional.of(
+                new LoggedDefinition(seq, query.database(), query.text().toString(StandardCharsets.ISO_8859_1)));
+    }
+}

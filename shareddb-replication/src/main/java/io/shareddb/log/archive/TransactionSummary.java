@@ -1,0 +1,97 @@
+package io.shareddb.log.archive;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.shareddb.protocol.binlog.Checksum;
+import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.binlog.QueryEvent;
+import io.shareddb.protocol.wire.MalformedPacketException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Says what a transaction is, for people who look for one that causes trouble: kinds of statements and tables, no data.
+ * Stateless.
+ */
+public final class TransactionSummary {
+    private static final int MAX_PARTS = 5;
+
+    /** Before the name of the database in a table map: the table's number and flags. */
+    private static final int TABLE_ID_BYTES = 8;
+
+    /** Such as {@code ALTER TABLE}; also behind a comment. */
+    private static final Pattern FIRST_WORDS =
+            Pattern.compile("(?:\\s|/\\*.*?\\*/)*([A-Za-z]+(?:\\s+[A-Za-z]+)?)", Pattern.DOTALL);
+
+    private TransactionSummary() {}
+
+    /** For example {@code seq=77 gtid=0-108-77 bytes=512: UPDATE shop.orders, INSERT shop.log}; reads files. */
+    public static String of(TransactionRecord transaction) {
+        String content = contentOf(transaction);
+        return "seq=" + transaction.seq() + " gtid=" + transaction.gtid().text() + " bytes=" + transaction.eventBytes()
+                + (content.isEmpty() ? "" : ": " + content);
+    }
+
+    /** For example {@code UPDATE shop.orders, INSERT shop.log}; reads files. */
+    public static String contentOf(TransactionRecord transaction) {
+        Set<String> parts = new LinkedHashSet<>();
+        Iterator<ByteBuffer> pieces = transaction.events();
+        if (pieces.hasNext()) {
+            try {
+                read(Unpooled.wrappedBuffer(pieces.next()), parts);
+            } catch (MalformedPacketException | IndexOutOfBoundsException e) {
+                parts.add("events of an unknown format");
+            }
+        }
+        return String.join(", ", parts);
+    }
+
+    /** Reads the events that are whole. */
+    private static void read(ByteBuf events, Set<String> parts) {
+        String table = "";
+        while (events.readableBytes() >= EventHeader.BYTES && parts.size() < MAX_PARTS) {
+            long length = EventHeader.length(events);
+            if (length < EventHeader.BYTES || length > events.readableBytes()) {
+                return;
+            }
+            ByteBuf event = events.readSlice((int) length);
+            switch (EventHeader.type(event)) {
+                case EventType.TABLE_MAP -> table = table(event);
+                case EventType.WRITE_ROWS, EventType.WRITE_ROWS_V1 -> parts.add("INSERT " + table);
+                case EventType.UPDATE_ROWS, EventType.UPDATE_ROWS_V1, EventType.PARTIAL_UPDATE_ROWS ->
+                    parts.add("UPDATE " + table);
+                case EventType.DELETE_ROWS, EventType.DELETE_ROWS_V1 -> parts.add("DELETE " + table);
+                case EventType.QUERY -> addStatement(QueryEvent.read(event, Checksum.NONE), parts);
+                default -> {}
+            }
+        }
+    }
+
+    private static String table(ByteBuf event) {
+        ByteBuf body = event.slice(EventHeader.BYTES, event.readableBytes() - EventHeader.BYTES);
+        body.skipBytes(TABLE_ID_BYTES);
+        String database = name(body);
+        return database + "." + name(body);
+    }
+
+    /** A length, the name, and a zero. */
+    private static String name(ByteBuf body) {
+        String name = body.readSlice(body.readUnsignedByte()).toString(StandardCharsets.UTF_8);
+        body.skipBytes(1);
+        return name;
+    }
+
+    private static void addStatement(QueryEvent query, Set<String> parts) {
+        Matcher words = FIRST_WORDS.matcher(query.text().toString(StandardCharsets.UTF_8));
+        String kind = words.lookingAt() ? words.group(1) : "a statement";
+        if (!kind.equals("BEGIN") && !kind.equals("COMMIT")) {
+            parts.add(kind + (query.database().isEmpty() ? "" : " in " + query.database()));
+        }
+    }
+}

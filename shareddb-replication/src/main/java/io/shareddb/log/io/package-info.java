@@ -1,0 +1,5 @@
+/** Durable file operations, and plain descriptions of I/O failures. */
+@NullMarked
+package io.shareddb.log.io;
+
+import org.jspecify.annotations.NullMarked;

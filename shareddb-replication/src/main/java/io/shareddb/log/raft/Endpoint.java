@@ -1,0 +1,21 @@
+package io.shareddb.log.raft;
+
+import io.microraft.RaftEndpoint;
+import io.shareddb.log.NodeId;
+
+/** A node as the library knows it. */
+record Endpoint(NodeId id) implements RaftEndpoint {
+    @Override
+    public Object getId() {
+        return id;
+    }
+
+    static NodeId id(RaftEndpoint endpoint) {
+        return ((Endpoint) endpoint).id();
+    }
+
+    @Override
+    public String toString() {
+        return id.toString();
+    }
+}

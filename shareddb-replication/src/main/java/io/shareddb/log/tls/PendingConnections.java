@@ -1,0 +1,60 @@
+package io.shareddb.log.tls;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the accepted connections on which a server still waits for a handshake or a request. Thread-safe.
+ *
+ * <p>At the limit, the address with the most pending connections loses its oldest one. Refusing new connections instead
+ * would let one client lock out all others.
+ */
+public final class PendingConnections {
+    private final int limit;
+    private final Map<InetSocketAddress, Pending> oldestFirst = new LinkedHashMap<>(); // guarded by this
+
+    private record Pending(BooleanSupplier open, Runnable close) {}
+
+    public PendingConnections(int limit) {
+        this.limit = limit;
+    }
+
+    /**
+     * Adds a connection, and closes another one if the limit is exceeded.
+     *
+     * @param open tells whether the connection is still open; a closed one does not count
+     * @param close closes the connection without blocking; it runs on the thread of a later call of this method
+     */
+    public void add(InetSocketAddress peer, BooleanSupplier open, Runnable close) {
+        Pending evicted = put(peer, new Pending(open, close));
+        if (evicted != null) {
+            evicted.close().run();
+        }
+    }
+
+    /** Exempts a connection from the limit. Idempotent. */
+    public synchronized void remove(InetSocketAddress peer) {
+        oldestFirst.remove(peer);
+    }
+
+    private synchronized @Nullable Pending put(InetSocketAddress peer, Pending added) {
+        oldestFirst.values().removeIf(pending -> !pending.open().getAsBoolean());
+        oldestFirst.put(peer, added);
+        if (oldestFirst.size() <= limit) {
+            return null;
+        }
+        Map<InetAddress, Integer> counts = new HashMap<>();
+        oldestFirst.keySet().forEach(pending -> counts.merge(pending.getAddress(), 1, Integer::sum));
+        Integer most = Collections.max(counts.values());
+        return oldestFirst.remove(oldestFirst.keySet().stream()
+                .filter(pending -> most.equals(counts.get(pending.getAddress())))
+                .findFirst()
+                .orElseThrow());
+    }
+}

@@ -1,0 +1,262 @@
+package io.shareddb.log.transport;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.util.NetUtil;
+import io.shareddb.log.tls.PendingConnections;
+import io.shareddb.protocol.transport.EventLoops;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One TCP port for the log and for a second server, so that nodes need only one port between them. Thread-safe.
+ *
+ * <p>The first byte of a connection selects its destination. {@link #LOG_MARKER} starts neither a TLS record nor an
+ * HTTP request. Such a connection moves to the log's event loop, so the log pays nothing for sharing the port. All
+ * other connections are copied to the second server, after a header that names the peer. TLS is not terminated here.
+ *
+ * @see <a href="https://www.haproxy.org/download/2.8/doc/proxy-protocol.txt">The PROXY protocol, version 1</a>
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed operation closes its channel, and with it the other channel
+public final class SharedPort implements AutoCloseable {
+    static final byte LOG_MARKER = 0;
+
+    /** The limit for connections that have not proved to come from a node. Each one can hold a read buffer. */
+    public static final int MAX_PENDING = 128;
+
+    private static final int FIRST_BYTE_SECONDS = 5;
+
+    private final EventLoopGroup group;
+    private final InetSocketAddress second;
+    private final PendingConnections pending;
+    private final Channel server;
+    private volatile @Nullable NettyLogTransport log;
+
+    /**
+     * Starts to listen. Connections for the log are closed until a {@link NettyLogTransport} has started on this port.
+     *
+     * @param bind the address to listen on; port 0 selects a free port
+     * @param second the address of the second server, which must expect the PROXY protocol
+     * @param pending gets every new connection; the second server must remove those that it has authenticated
+     * @throws IOException if the address cannot be bound
+     */
+    public SharedPort(InetSocketAddress bind, InetSocketAddress second, PendingConnections pending) throws IOException {
+        this.second = second;
+        this.pending = pending;
+        this.group = EventLoops.start(1, "shareddb-port-" + bind.getPort());
+        ChannelFuture bound = new ServerBootstrap()
+                .group(group)
+                .channel(EventLoops.serverChannel(group))
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(ChannelOption.AUTO_READ, false)
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        if (channel.remoteAddress() instanceof InetSocketAddress peer) {
+                            pending.add(peer, channel::isOpen, channel::close);
+                        }
+                        ReadSize readSize = new ReadSize();
+                        channel.config().setRecvByteBufAllocator(readSize);
+                        channel.pipeline().addLast(new FirstByte(readSize));
+                    }
+                })
+                .bind(bind)
+                .awaitUninterruptibly();
+        Throwable cause = bound.cause();
+        if (cause != null) {
+            group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+            throw new IOException(
+                    "cannot listen on " + bind.getHostString() + ":" + bind.getPort() + ": " + cause.getMessage(),
+                    cause);
+        }
+        this.server = bound.channel();
+    }
+
+    /** Returns the bound address. */
+    public InetSocketAddress address() {
+        return (InetSocketAddress) server.localAddress();
+    }
+
+    /** Selects the transport that gets the log's connections; null closes them. */
+    void deliverTo(@Nullable NettyLogTransport transport) {
+        log = transport;
+    }
+
+    /** Exempts a connection of the log from the limit on pending connections. */
+    void authenticated(Channel channel) {
+        if (channel.remoteAddress() instanceof InetSocketAddress peer) {
+            pending.remove(peer);
+        }
+    }
+
+    private void moveToLog(Channel channel) {
+        NettyLogTransport transport = log;
+        if (transport == null) {
+            channel.close();
+        } else {
+            channel.deregister().addListener(done -> transport.adopt(channel));
+        }
+    }
+
+    private void copyToSecond(Channel peer, int first) {
+        String header = proxyHeader(peer) + (char) first;
+        ChannelFuture connecting = new Bootstrap()
+                .group(peer.eventLoop())
+                .channel(EventLoops.clientChannel(group))
+                .option(ChannelOption.TCP_NODELAY, true)
+                .handler(new Pipe(peer))
+                .connect(second);
+        Channel target = connecting.channel();
+        peer.pipeline().addLast(new Pipe(target));
+        connecting.addListener(connected -> {
+            if (connected.isSuccess() && peer.isActive()) {
+                target.writeAndFlush(Unpooled.copiedBuffer(header, StandardCharsets.ISO_8859_1));
+                peer.config().setAutoRead(true);
+            } else {
+                target.close();
+                peer.close();
+            }
+        });
+    }
+
+    private static String proxyHeader(Channel peer) {
+        InetSocketAddress from = (InetSocketAddress) peer.remoteAddress();
+        InetSocketAddress to = (InetSocketAddress) peer.localAddress();
+        return String.format(
+                Locale.ROOT,
+                "PROXY %s %s %s %d %d\r\n",
+                from.getAddress() instanceof Inet6Address ? "TCP6" : "TCP4",
+                NetUtil.toAddressString(from.getAddress()),
+                NetUtil.toAddressString(to.getAddress()),
+                from.getPort(),
+                to.getPort());
+    }
+
+    /** Stops listening, and closes the connections to the second server. */
+    @Override
+    public void close() {
+        server.close().awaitUninterruptibly();
+        group.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
+    }
+
+    /**
+     * Limits reads to one byte until {@link #widen} is called. A second allocator could not lift the limit, because a
+     * channel keeps the handle of the allocator with which it first read.
+     */
+    private static final class ReadSize extends DefaultMaxMessagesRecvByteBufAllocator {
+        private static final int BUFFER_BYTES = 64 << 10;
+        private static final int BUFFERS_PER_READ = 16;
+
+        private volatile int bytes = 1;
+
+        void widen() {
+            bytes = BUFFER_BYTES;
+            maxMessagesPerRead(BUFFERS_PER_READ);
+        }
+
+        @Override
+        public ExtendedHandle newHandle() {
+            return new MaxMessageHandle() {
+                @Override
+                public int guess() {
+                    return bytes;
+                }
+            };
+        }
+    }
+
+    /** Reads exactly one byte, and then passes the connection on. Event loop only. */
+    private final class FirstByte extends SimpleChannelInboundHandler<ByteBuf> {
+        private final ReadSize readSize;
+        private @Nullable ScheduledFuture<?> timeout;
+        private int first = -1;
+
+        FirstByte(ReadSize readSize) {
+            this.readSize = readSize;
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            timeout = context.executor().schedule(() -> context.close(), FIRST_BYTE_SECONDS, TimeUnit.SECONDS);
+            context.read();
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf octet) {
+            first = octet.readUnsignedByte();
+        }
+
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            if (first < 0) {
+                context.read();
+                return;
+            }
+            Objects.requireNonNull(timeout).cancel(false);
+            Channel channel = context.channel();
+            readSize.widen();
+            channel.pipeline().remove(this);
+            if (first == LOG_MARKER) {
+                moveToLog(channel);
+            } else {
+                copyToSecond(channel, first);
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            context.close();
+        }
+    }
+
+    /** Copies one direction of a connection, and reads only while the receiver keeps up. Event loop only. */
+    private static final class Pipe extends ChannelInboundHandlerAdapter {
+        private final Channel other;
+
+        Pipe(Channel other) {
+            this.other = other;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object bytes) {
+            other.writeAndFlush(bytes);
+            context.channel().config().setAutoRead(other.isWritable());
+        }
+
+        @Override
+        public void channelWritabilityChanged(ChannelHandlerContext context) {
+            other.config().setAutoRead(context.channel().isWritable());
+        }
+
+        @Override
+        public void channelInactive(ChannelHandlerContext context) {
+            other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            context.close();
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/** Checksums of what one engine holds at an exact sequence number. Start at {@link ReadView}. */
-@NullMarked
-package io.shareddb.replication.check;
-
-import org.jspecify.annotations.NullMarked;

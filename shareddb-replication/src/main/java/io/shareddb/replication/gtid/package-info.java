@@ -1,5 +1,0 @@
-/** Identities of transactions and positions in the history, whatever engine wrote them. */
-@NullMarked
-package io.shareddb.replication.gtid;
-
-import org.jspecify.annotations.NullMarked;

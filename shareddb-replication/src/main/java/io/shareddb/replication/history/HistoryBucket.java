@@ -1,4 +1,0 @@
-package io.shareddb.replication.history;
-
-/** What happened in one part of a period: numbers of transactions and of rows. */
-public record HistoryBucket(long transactions, long inserted, long updated, long deleted) {}

@@ -1,5 +1,0 @@
-/** Who made a transaction. The log does not say; the node that took the commit keeps it in files of its own. */
-@NullMarked
-package io.shareddb.replication.origin;
-
-import org.jspecify.annotations.NullMarked;

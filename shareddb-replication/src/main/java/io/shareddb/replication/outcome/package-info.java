@@ -1,5 +1,0 @@
-/** Tells a client that lost its connection whether its commit happened. Start at {@link CommitOutcomes}. */
-@NullMarked
-package io.shareddb.replication.outcome;
-
-import org.jspecify.annotations.NullMarked;

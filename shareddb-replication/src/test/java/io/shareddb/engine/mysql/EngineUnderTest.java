@@ -1,0 +1,41 @@
+package io.shareddb.engine.mysql;
+
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.engine.mysql.flavor.mysql.MySqlFamily;
+import io.shareddb.engine.mysql.managed.EngineBinaries;
+import java.nio.file.Path;
+
+/** The engine of this run: the one that the system property {@code shareddb.engine} names, or the packaged MariaDB. */
+public final class EngineUnderTest {
+    /** Holds the unpacked engine and the templates of data directories, as it does for nodes. */
+    public static final Path CACHE = EngineBinaries.userCache();
+
+    private static final String NAME = System.getProperty("shareddb.engine", "");
+    private static final EngineBinaries BINARIES = NAME.isEmpty() ? packaged() : EngineBinaries.find(NAME);
+
+    static {
+        if (Boolean.getBoolean("shareddb.test.mysql") && !isMySql()) { // MariaDB also installs a mysqld
+            throw new IllegalStateException(BINARIES.server() + " is " + BINARIES.describe() + " (expected: MySQL)");
+        }
+    }
+
+    private EngineUnderTest() {}
+
+    public static EngineBinaries binaries() {
+        return BINARIES;
+    }
+
+    /** Returns the packaged MariaDB, whichever engine is under test. */
+    public static EngineBinaries packaged() {
+        return EngineBinaries.ofClassPath(CACHE);
+    }
+
+    public static boolean isMySql() {
+        return BINARIES.product() == EngineBinaries.Product.MYSQL;
+    }
+
+    public static MySqlFlavor family() {
+        return isMySql() ? new MySqlFamily() : new MariaDbFamily();
+    }
+}

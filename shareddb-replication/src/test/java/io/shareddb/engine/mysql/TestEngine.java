@@ -1,0 +1,123 @@
+package io.shareddb.engine.mysql;
+
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.engine.mysql.managed.ManagedEngineConfig;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A managed engine with small settings, and SQL on it. */
+public final class TestEngine implements AutoCloseable {
+    public static final Credentials CLIENT = new Credentials("root", "it's \\ sëcret");
+
+    private final ManagedEngineConfig config;
+    private final ManagedEngine process;
+
+    public TestEngine(Path directory) {
+        this(config(directory));
+    }
+
+    public TestEngine(ManagedEngineConfig config) {
+        this.config = config;
+        this.process = new ManagedEngine(config);
+    }
+
+    public static ManagedEngineConfig config(Path directory) {
+
+        return ManagedEngineConfig.of(
+                        directory,
+                        EngineUnderTest.CACHE,
+                        EngineUnderTest.binaries(),
+                        freePort(),
+                        CLIENT,
+                        new TestConnections())
+                .withBufferPoolMegabytes(32)
+                .withOptions(List.of("--loose-innodb-log-file-size=16M")); // as in the template; copies are smaller too
+    }
+
+    public static TestEngine started(Path directory) throws InterruptedException {
+        TestEngine engine = new TestEngine(directory);
+        engine.process.start();
+        engine.administration().prepare();
+        return engine;
+    }
+
+    public ManagedEngine process() {
+        return process;
+    }
+
+    public int port() {
+        return config.port();
+    }
+
+    public Engine administration() {
+        return process.family().administer(process.access());
+    }
+
+    public Connection asClient() throws SQLException {
+        return TestConnections.of("127.0.0.1", config.port(), CLIENT).getConnection();
+    }
+
+    public Connection asOperator() throws SQLException {
+        return process.access().administration().getConnection();
+    }
+
+    /** As the operator, unlogged. */
+    public void execute(String... statements) throws SQLException {
+        try (Connection connection = asOperator();
+                Statement statement = connection.createStatement()) {
+            statement.execute("SET sql_log_bin=0");
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    public List<List<@Nullable String>> query(String sql) throws SQLException {
+        try (Connection connection = asOperator()) {
+            return query(connection, sql);
+        }
+    }
+
+    public static List<List<@Nullable String>> query(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery(sql)) {
+            List<List<@Nullable String>> rows = new ArrayList<>();
+            while (result.next()) {
+                List<@Nullable String> row = new ArrayList<>();
+                for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                    row.add(result.getString(i));
+                }
+                rows.add(row);
+            }
+            return rows;
+        }
+    }
+
+    public String value(String sql) throws SQLException {
+        return String.valueOf(query(sql).get(0).get(0));
+    }
+
+    public static int freePort() {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        process.close();
+    }
+}

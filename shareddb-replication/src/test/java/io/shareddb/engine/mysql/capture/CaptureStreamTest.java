@@ -1,0 +1,80 @@
+package io.shareddb.engine.mysql.capture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.log.archive.Fragment;
+import java.nio.ByteBuffer;
+import java.time.Clock;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class CaptureStreamTest {
+    private static final MariaDbFamily FAMILY = new MariaDbFamily();
+
+    /** A transaction of an 11.4.5 engine: GTID 0-1-5 and XID, each in a packet. */
+    private static final String[] TRANSACTION = {
+        "00ef00" + "1c7e036b" + "a2" + "01000000" + "2a000000" + "c8040000" + "0800" + "0500000000000000" + "00000000"
+                + "0c" + "000000000000" + "edbe9af1",
+        "00ef01" + "1c7e036b" + "10" + "01000000" + "1f000000" + "6f050000" + "0000" + "3700000000000000" + "90d77b8d"
+    };
+
+    /** Has no room for the first fragment; {@code roomAfter}: another thread made some before reading was stopped. */
+    private record Full(boolean roomAfter) implements CaptureStream.Owner {
+        @Override
+        public boolean onFragment(CaptureStream stream, Fragment fragment, @Nullable CapturedTransaction complete) {
+            if (roomAfter) {
+                stream.resume();
+            }
+            return false;
+        }
+
+        @Override
+        public boolean hasRoom(CaptureStream stream) {
+            return roomAfter;
+        }
+
+        @Override
+        public void onFormat(CaptureStream stream, ByteBuffer format) {}
+
+        @Override
+        public void onStart(CaptureStream stream, BinlogPlace place) {}
+
+        @Override
+        public void onPause() {}
+
+        @Override
+        public void onClosed(CaptureStream stream, Throwable cause) {}
+    }
+
+    private static boolean readsAfterATransaction(boolean roomAfter) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        CaptureStream stream = new CaptureStream(
+                new Full(roomAfter),
+                channel,
+                FAMILY.capture().framer(FAMILY.position("0-1-4")),
+                Clock.systemUTC(),
+                new StageTimings());
+        channel.pipeline().addLast(stream.decoder(), stream);
+        for (String payload : TRANSACTION) {
+            byte[] bytes = ByteBufUtil.decodeHexDump(payload);
+            ByteBuf packet = Unpooled.buffer();
+            channel.writeInbound(packet.writeMediumLE(bytes.length).writeByte(7).writeBytes(bytes));
+        }
+        return channel.config().isAutoRead();
+    }
+
+    @Test
+    void stopsReadingWhileTheLogIsFull() {
+        assertThat(readsAfterATransaction(false)).isFalse();
+    }
+
+    @Test
+    void goesOnReadingIfTheLogHadRoomBeforeReadingWasStopped() {
+        assertThat(readsAfterATransaction(true)).isTrue();
+    }
+}

@@ -1,0 +1,516 @@
+package io.shareddb.engine.mysql.relay;
+
+import static io.shareddb.engine.mysql.relay.ReplicationFixture.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mysql.cj.NativeSession;
+import com.mysql.cj.jdbc.JdbcConnection;
+import io.shareddb.engine.Engine;
+import io.shareddb.engine.mysql.EngineUnderTest;
+import io.shareddb.engine.mysql.TestEngine;
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.flavor.DefinitionDialect;
+import io.shareddb.engine.mysql.flavor.DefinitionDialect.Rewriting;
+import io.shareddb.testing.Depth;
+import io.shareddb.testing.Seed;
+import io.shareddb.testing.Tags;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Definitions leave the same rows on a leader and its follower. {@code -Dshareddb.definitions.random=1000} tries more
+ * than the usual few that are put together by chance, {@code -Dshareddb.definitions.seed} repeats a run.
+ */
+class DefinitionIT {
+    private static final Logger log = LoggerFactory.getLogger(DefinitionIT.class);
+
+    private static final int CHANGES_OF_A_TABLE = 8;
+    private static final int SYNTAX_ERROR = 1064;
+
+    private static final List<String> DEFAULTS = List.of(
+            "VARCHAR(99) DEFAULT (UUID())",
+            "VARCHAR(99) NOT NULL DEFAULT (CONCAT('it''s ', n, UUID())) UNIQUE",
+            "DOUBLE DEFAULT (RAND())",
+            "DATETIME(6) DEFAULT (SYSDATE(6))",
+            "INT DEFAULT (@v + 1)",
+            "VARCHAR(99) DEFAULT (CURRENT_USER())",
+            "INT DEFAULT (CONNECTION_ID())",
+            "BIGINT DEFAULT (NEXTVAL(s))",
+            "INT DEFAULT (WEEK('2024-01-01'))",
+            "VARCHAR(99) DEFAULT (1 / 3)",
+            "DATETIME(6) DEFAULT CURRENT_TIMESTAMP(6)",
+            "VARCHAR(9) DEFAULT 'x' COMMENT 'a; b, (c'");
+
+    private static final List<String> TABLES = List.of(
+            "CREATE TABLE %s (id INT AUTO_INCREMENT PRIMARY KEY, n INT, u TIMESTAMP DEFAULT '2001-01-01' ON UPDATE CURRENT_TIMESTAMP)",
+            "CREATE TABLE %s (id INT AUTO_INCREMENT PRIMARY KEY, n INT, FOREIGN KEY (n) REFERENCES parent (id))",
+            "CREATE TABLE %s (n INT, w VARCHAR(9))",
+            "CREATE TABLE %s (n INT, w TEXT, UNIQUE (n))");
+
+    @TempDir
+    Path directory;
+
+    @Test
+    @Tag(Tags.MARIADB)
+    @Tag(Tags.RANDOM)
+    void everyEngineHasTheRowsOfTheLeader() throws Exception {
+        long seed = Seed.of(2);
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            TestEngine follower = fixture.follower();
+            run(leader, "CREATE DATABASE d");
+            try (Connection session = leader.asClient()) {
+                run(session, "USE d", "CREATE SEQUENCE s", "CREATE TABLE parent (id INT PRIMARY KEY)");
+                run(session, "INSERT INTO parent VALUES (1), (2), (3)", "SET @v = 5, default_week_format = 3");
+                run(session, "SET div_precision_increment = 9, old_mode = ''");
+                inAnotherOrder(leader, session);
+                define(fixture, session, "ALTER TABLE unordered ADD id INT AUTO_INCREMENT PRIMARY KEY FIRST");
+                run(session, "DELETE FROM unordered WHERE id = 1");
+                define(fixture, session, "CREATE TABLE utf8 (v VARCHAR(20) CHARACTER SET utf8)");
+                run(session, "INSERT INTO utf8 VALUES ('a')", "CREATE TEMPORARY TABLE own (v INT)");
+                define(fixture, session, "RENAME TABLE own TO renamed, utf8 TO utf8mb4");
+                run(session, "SELECT * FROM renamed");
+                byChance(fixture, session, new Random(seed));
+                atRunTime(fixture, session);
+                rollBackDuringCopy(fixture, leader, session);
+                numberWhileOthersWrite(fixture, leader, session);
+                run(session, "SET innodb_ft_enable_stopword = 0");
+                define(fixture, session, "CREATE TABLE words (s TEXT, FULLTEXT (s))");
+                run(session, "INSERT INTO words VALUES ('about this')");
+                define(
+                        fixture,
+                        session,
+                        "CREATE PROCEDURE index_again() ALTER TABLE words DROP KEY s, ADD FULLTEXT f (s), FORCE");
+                run(session, "CALL index_again()");
+            }
+            fixture.awaitApplied(follower);
+            assertThat(content(follower)).as("seed=%d", seed).isEqualTo(content(leader));
+            String search = "SELECT COUNT(*) FROM d.words WHERE MATCH (s) AGAINST ('about' IN BOOLEAN MODE)";
+            assertThat(follower.value(search)).isEqualTo(leader.value(search));
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    @Tag(Tags.RANDOM)
+    void everyEngineHasTheRowsOfTheLeaderWhileOthersWrite() throws Exception {
+        long seed = Seed.of(1);
+        DefinitionGenerator generator = new DefinitionGenerator(seed);
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            TestEngine follower = fixture.follower();
+            try (Connection session = leader.asClient()) {
+                run(session, "CREATE DATABASE d", "USE d", "CREATE SEQUENCE s");
+                run(session, "SET @v = 5, div_precision_increment = 9, old_mode = ''");
+                for (int i = 0; i < Depth.rounds("shareddb.definitions.random", 6, 200); i++) {
+                    String table = "t" + i;
+                    List<String> history = new ArrayList<>(List.of(generator.create(table)));
+                    run(session, history.get(0));
+                    try (ConcurrentWriters writers = new ConcurrentWriters(leader, "d." + table)) {
+                        for (int change = 0; change < CHANGES_OF_A_TABLE; change++) {
+                            writers.awaitProgress();
+                            history.add(attempt(fixture, session, generator.alter(table)));
+                        }
+                    }
+                    assertThatCode(() -> fixture.awaitApplied(follower))
+                            .as("seed=%d %s", seed, history)
+                            .doesNotThrowAnyException();
+                    assertThat(withoutCounters(content(follower)))
+                            .as("seed=%d %s", seed, history)
+                            .isEqualTo(withoutCounters(content(leader)));
+                    run(session, "DROP TABLE " + table);
+                }
+            }
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void definitionsEndAsOnAPlainEngine() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            TestEngine follower = fixture.follower();
+            SoftAssertions softly = new SoftAssertions();
+            for (String line : DefinitionCases.all()) {
+                List<String> plain = outcome(fixture, leader, line, false);
+                softly.assertThat(outcome(fixture, leader, line, true)).as(line).isEqualTo(plain);
+                fixture.awaitApplied(follower);
+                softly.assertThat(withoutCounters(content(follower)))
+                        .as("follower: %s", line)
+                        .isEqualTo(withoutCounters(content(leader)));
+            }
+            softly.assertAll();
+        }
+    }
+
+    /** The errors of a case, and what it leaves. */
+    private static List<String> outcome(ReplicationFixture fixture, TestEngine leader, String line, boolean replicated)
+            throws SQLException {
+        List<String> outcome = new ArrayList<>();
+        try (Connection session = leader.asClient()) {
+            ((NativeSession) session.unwrap(JdbcConnection.class).getSession()).enableMultiQueries();
+            run(session, "SET sql_log_bin = " + replicated, "CREATE OR REPLACE DATABASE d", "USE d");
+            for (String sql : DefinitionCases.texts(line)) {
+                try {
+                    run(
+                            session,
+                            replicated
+                                    ? rewriting(fixture.family.definitions(), session, sql)
+                                            .sql()
+                                    : sql);
+                } catch (SQLException e) {
+                    assertThat(e.getErrorCode()).as("%s: %s", sql, e).isNotIn(0, SYNTAX_ERROR);
+                    outcome.add(sql + ": " + e.getErrorCode());
+                }
+            }
+        }
+        outcome.addAll(withoutCounters(content(leader)));
+        return DefinitionCases.withNumberedUuids(outcome);
+    }
+
+    /** The follower begins when the leader has long had other values again. */
+    @Test
+    void appliersHaveTheGlobalVariablesOfEachDefinition() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            Engine administration = leader.administration();
+            administration.prepareToLead(1); // from now on it notices changes
+            run(leader, "CREATE DATABASE d", "CREATE TABLE d.t (n INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)");
+            for (int digits : List.of(9, 2, 4)) {
+                run(leader, "SET GLOBAL div_precision_increment = " + digits);
+                administration.recordVariables();
+                run(leader, "ALTER TABLE d.t ADD c" + digits + " VARCHAR(20) DEFAULT (CONCAT(n / 3))");
+            }
+            TestEngine follower = fixture.follower();
+            fixture.awaitApplied(follower);
+
+            assertThat(follower.query("SELECT * FROM d.t"))
+                    .containsExactly(List.of("1", "0.333333333", "0.33", "0.3333"));
+        }
+    }
+
+    @Test
+    void aMemoryTableKeepsItsRowsWhenAFollowerRestarts() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            TestEngine follower = fixture.follower();
+            try (Connection session = leader.asClient()) {
+                run(session, "CREATE DATABASE d", "USE d");
+                define(
+                        fixture,
+                        session,
+                        "CREATE TABLE t (id INT, n INT, PRIMARY KEY (id) USING HASH, KEY (n) USING HASH)"
+                                + " ENGINE = MEMORY ROW_FORMAT = FIXED MAX_ROWS = 100");
+                run(session, "INSERT INTO t VALUES (1, 1)");
+                fixture.awaitApplied(follower);
+
+                follower.process().stop(Duration.ofSeconds(30));
+                follower.process().start();
+                fixture.follow(follower, fixture.relay());
+                run(session, "UPDATE t SET n = 2");
+            }
+            fixture.awaitApplied(follower);
+
+            assertThat(follower.value("SELECT n FROM d.t")).isEqualTo("2");
+        }
+    }
+
+    @Test
+    @Tag(Tags.MARIADB)
+    void aFailedGrantMakesNoAccountAndHiddenTriggersDoNotFire() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            try (Connection session = leader.asClient()) {
+                run(session, "CREATE DATABASE d", "USE d", "CREATE TABLE t (id INT PRIMARY KEY, version INT)");
+                assertThat(attempt(fixture, session, "GRANT SELECT, RELOAD ON d.* TO app IDENTIFIED BY 'pw'"))
+                        .contains("GLOBAL PRIVILEGES");
+                assertThat(leader.query("SELECT user FROM mysql.user WHERE user = 'app'"))
+                        .as("an account that no follower has")
+                        .isEmpty();
+
+                define(fixture, session, "GRANT RELOAD ON *.* TO app IDENTIFIED BY 'pw'");
+                run(session, "GRANT SELECT, INSERT, UPDATE, CREATE, DROP, ALTER, LOCK TABLES ON d.* TO app");
+                run(session, "CREATE TRIGGER g BEFORE UPDATE ON t FOR EACH ROW SET NEW.version = OLD.version + 1");
+                run(session, "INSERT INTO t VALUES (1, 1)");
+                session.unwrap(JdbcConnection.class).changeUser("app", "pw");
+                String outcome = attempt(fixture, session, "ALTER TABLE d.t ADD u CHAR(36) DEFAULT (UUID())");
+
+                assertThat(outcome).matches("[^-]*( -- .*privilege TRIGGER.*)?"); // refused before 11.4
+                assertThat(leader.value("SELECT version FROM d.t"))
+                        .as("a trigger that the account cannot see")
+                        .isEqualTo("1");
+            }
+        }
+    }
+
+    /** Ids that were rolled back are used up on the leader alone. */
+    private static List<String> withoutCounters(List<String> content) {
+        return content.stream()
+                .map(line -> line.replaceFirst(" AUTO_INCREMENT=\\d+", ""))
+                .toList();
+    }
+
+    /** Returns the statement, with its error if it has failed. */
+    private static String attempt(ReplicationFixture fixture, Connection session, String sql) {
+        try {
+            define(fixture, session, sql);
+            return sql;
+        } catch (SQLException e) {
+            assertThat(e.getErrorCode()).as("%s: %s", sql, e).isNotIn(0, SYNTAX_ERROR);
+            return sql + " -- " + e.getMessage();
+        }
+    }
+
+    /** The leader's engine has {@code a} before {@code b}, which commits first and so comes first elsewhere. */
+    private static void inAnotherOrder(TestEngine leader, Connection session) throws SQLException {
+        run(session, "CREATE TABLE unordered (v VARCHAR(9))", "BEGIN", "INSERT INTO unordered VALUES ('a')");
+        run(leader, "INSERT INTO d.unordered VALUES ('b')");
+        run(session, "COMMIT");
+    }
+
+    /** Text that is put together at run time gives the same rows, or is refused before anything has happened. */
+    private static void atRunTime(ReplicationFixture fixture, Connection session) throws SQLException {
+        run(session, "CREATE TABLE late (n INT)", "INSERT INTO late VALUES (1), (2)", "SET @t = 'late'");
+        define(fixture, session, "EXECUTE IMMEDIATE CONCAT('ALTER TABLE ', @t, ' ADD u CHAR(36) DEFAULT (UUID())')");
+        define(fixture, session, "CREATE PROCEDURE by_argument(s TEXT) EXECUTE IMMEDIATE s");
+        define(fixture, session, "CREATE PROCEDURE by_variable() BEGIN PREPARE s FROM @s; EXECUTE s; END");
+        for (String call :
+                List.of("CALL by_argument(@s)", "CALL by_variable()", "BEGIN NOT ATOMIC EXECUTE IMMEDIATE @s; END")) {
+            for (String open : List.of(
+                    "alter table late add c char(36) default uuid()",
+                    "/* it's */ ALTER TABLE `late` ADD c DOUBLE COMMENT 'it\\'s' DEFAULT (1 +\nRAND ()) COMMENT ''",
+                    "/*!50000ALTER TABLE late ADD c INT DEFAULT (@v) */",
+                    "ALTER TABLE late ADD c INT DEFAULT NEXT VALUE FOR s",
+                    "ALTER TABLE late ADD c INT AUTO_INCREMENT PRIMARY KEY",
+                    "ALTER TABLE late ADD COLUMN `c` SERIAL",
+                    "ALTER TABLE late ADD c INT DEFAULT (WEEK(NOW()))",
+                    "GRANT some_role TO CURRENT_USER",
+                    "ALTER IGNORE TABLE late ADD UNIQUE (n)")) {
+                run(session, "SET @s = " + Quoting.string(open));
+                assertThatThrownBy(() -> define(fixture, session, call), "%s: %s", call, open)
+                        .hasMessageContaining("send it as a separate statement");
+            }
+            for (String exact : List.of(
+                    "ALTER TABLE late ADD COLUMN serial CHAR(20) DEFAULT 'ä@b' COMMENT 'UUID()', AUTO_INCREMENT = 5",
+                    "UPDATE late SET serial = LEFT('ALTER TABLE t ADD c INT AUTO_INCREMENT', 5)",
+                    "ALTER TABLE late ALTER serial SET DEFAULT (USER())",
+                    "ALTER TABLE late DROP serial, ADD KEY (n), AUTO_INCREMENT 7")) {
+                run(session, "SET @s = " + Quoting.string(exact));
+                define(fixture, session, call);
+            }
+        }
+    }
+
+    /** Left to itself, the engine would keep the row that is rolled back. */
+    private static void rollBackDuringCopy(ReplicationFixture fixture, TestEngine leader, Connection session)
+            throws SQLException {
+        run(session, "CREATE TABLE parts (n INT PRIMARY KEY) PARTITION BY HASH (n) PARTITIONS 2");
+        run(session, "INSERT INTO parts SELECT seq FROM seq_1_to_20000");
+        String alter = "ALTER TABLE parts FORCE, ALGORITHM = COPY";
+        try (Connection other = leader.asClient()) {
+            CompletableFuture<String> copy = CompletableFuture.supplyAsync(() -> attempt(fixture, session, alter));
+            while (!copy.isDone()) {
+                run(other, "BEGIN", "INSERT IGNORE INTO d.parts VALUES (0)", "ROLLBACK");
+            }
+            assertThat(copy.join()).isEqualTo(alter);
+        }
+        assertThat(leader.value("SELECT MIN(n) FROM d.parts")).isEqualTo("1");
+        run(session, "DROP TABLE parts");
+    }
+
+    private static void numberWhileOthersWrite(ReplicationFixture fixture, TestEngine leader, Connection session)
+            throws SQLException {
+        for (int i = 0; i < 10; i++) {
+            run(session, "CREATE TABLE busy" + i + " (n INT)");
+            try (ConcurrentWriters writers = new ConcurrentWriters(leader, "d.busy" + i)) {
+                writers.awaitProgress();
+                define(fixture, session, "ALTER TABLE busy" + i + " ADD id SERIAL");
+            }
+            run(session, "ALTER TABLE busy" + i + " MODIFY id BIGINT NOT NULL"); // no counter to compare
+        }
+    }
+
+    private static void byChance(ReplicationFixture fixture, Connection session, Random random) throws SQLException {
+        for (int i = 0; i < Depth.rounds("shareddb.definitions.random", 12, 400); i++) {
+            String table = "t" + i;
+            run(session, String.format(TABLES.get(random.nextInt(TABLES.size())), table));
+            run(session, "INSERT INTO " + table + " (n) VALUES (3), (1), (2)");
+            if (random.nextInt(4) == 0) {
+                run(session, "CREATE TRIGGER g" + i + " BEFORE UPDATE ON " + table + " FOR EACH ROW SET NEW.n = 7");
+            }
+            List<String> columns = new ArrayList<>();
+            for (int column = random.nextInt(3); column >= 0; column--) {
+                columns.add("ADD COLUMN `c" + column + "` " + DEFAULTS.get(random.nextInt(DEFAULTS.size()))
+                        + (random.nextBoolean() ? " FIRST" : ""));
+            }
+            String sql = "ALTER TABLE " + table + " " + String.join(", ", columns);
+            log.debug("{}", sql);
+            try {
+                define(fixture, session, sql);
+            } catch (SQLException refused) {
+                assertThat(refused.getMessage()).as(sql).contains("Shared DB cannot"); // and left nothing behind
+            }
+        }
+    }
+
+    @Test
+    @Tag(Tags.MYSQL)
+    void mySqlRefusesWhatItsBinlogDoesNotCarry() throws Exception {
+        try (TestEngine engine = TestEngine.started(directory)) {
+            engine.administration().openForWrites();
+            DefinitionDialect dialect = EngineUnderTest.family().definitions();
+            try (Connection session = engine.asClient()) {
+                run(session, "SET SESSION sql_log_bin = 0", "CREATE DATABASE d", "USE d", "CREATE TABLE t (v INT)");
+                String numbers = "ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY";
+                assertThat(rewriting(dialect, session, numbers).refusal()).isEmpty();
+                run(session, "INSERT INTO t VALUES (1), (2)");
+                assertThat(rewriting(dialect, session, numbers).refusal()).isPresent();
+                assertThat(rewriting(dialect, session, "DO 1; " + numbers).refusal())
+                        .isPresent();
+                run(
+                        session,
+                        rewriting(dialect, session, "CREATE PROCEDURE p() " + numbers)
+                                .sql());
+                assertThatThrownBy(() -> run(session, "CALL p()")).hasMessageContaining("Shared DB refuses numbering");
+                String changes = "ALTER TABLE t MODIFY v INT AUTO_INCREMENT PRIMARY KEY";
+                assertThat(rewriting(dialect, session, changes).refusal()).isEmpty();
+                run(session, "UPDATE t SET v = NULL");
+                assertThat(rewriting(dialect, session, changes).refusal()).isPresent();
+                run(session, "CREATE TABLE k (id SERIAL) SELECT 1 AS id", "CREATE TEMPORARY TABLE own SELECT * FROM t");
+                assertThat(rewriting(dialect, session, "ALTER TABLE k MODIFY id INT, ADD n SERIAL")
+                                .refusal())
+                        .isPresent();
+                assertThat(rewriting(dialect, session, "ALTER TABLE own ADD n SERIAL")
+                                .refusal())
+                        .isEmpty();
+                String week = "ALTER TABLE t ADD w INT DEFAULT (WEEK('2024-01-01'))";
+                assertThat(rewriting(dialect, session, week).refusal()).isEmpty();
+                run(session, "SET default_week_format = 3");
+                assertThat(rewriting(dialect, session, week).refusal()).isPresent();
+                assertThatThrownBy(() -> rewriting(dialect, session, numbers.replace(" t ", " missing ")))
+                        .hasMessageContaining("missing");
+            }
+        }
+    }
+
+    @Test
+    @Tag(Tags.MYSQL)
+    void settingsOfMySqlAreCarriedOrRefused() throws Exception {
+        try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
+            TestEngine leader = fixture.leader();
+            TestEngine follower = fixture.follower();
+            try (Connection session = leader.asClient()) {
+                run(session, """
+                        SET auto_increment_increment = 4, collation_server = latin1_bin, lc_time_names = de_DE,
+                          default_collation_for_utf8mb4 = utf8mb4_general_ci, explicit_defaults_for_timestamp = 0,
+                          sql_generate_invisible_primary_key = 1, restrict_fk_on_non_standard_key = 0,
+                          time_zone = '+03:00', default_week_format = 3, div_precision_increment = 9,
+                          block_encryption_mode = 'aes-256-ecb', innodb_ft_enable_stopword = 0""");
+                for (String sql : List.of(
+                        "CREATE DATABASE d",
+                        "USE d",
+                        "CREATE TABLE t (n INT, s TEXT CHARSET utf8mb4, d DATETIME, u TIMESTAMP, KEY (n))",
+                        "INSERT INTO t (n, d) VALUES (1, '2024-01-01')",
+                        "/* a */ ALTER TABLE t ADD w VARCHAR(40) DEFAULT (CONCAT(WEEK(d, 3), MONTHNAME(d)))",
+                        "ALTER TABLE t MODIFY d TIMESTAMP NULL",
+                        "CREATE TABLE c (n INT, FOREIGN KEY (n) REFERENCES t (n))")) {
+                    assertThat(rewriting(fixture.family.definitions(), session, sql)
+                                    .refusal())
+                            .as(sql)
+                            .isEmpty();
+                    run(session, sql);
+                }
+                run(session, "SET insert_id = 3");
+                for (String sql : List.of(
+                        "ALTER TABLE t ADD id SERIAL",
+                        "CREATE TABLE w (d DATE, w INT AS (week (d)))",
+                        "CREATE VIEW v AS SELECT WEEK(d) FROM t",
+                        "ALTER TABLE t ADD x INT DEFAULT (EXTRACT(WEEK FROM d))",
+                        "ALTER TABLE t ADD x TEXT DEFAULT (n / 3)",
+                        "ALTER TABLE t ADD x BLOB AS (AES_ENCRYPT(n, 'k')) STORED",
+                        "CREATE FULLTEXT INDEX f ON t (s)")) {
+                    assertThat(rewriting(fixture.family.definitions(), session, sql)
+                                    .refusal())
+                            .as(sql)
+                            .isPresent();
+                }
+            }
+            fixture.awaitApplied(follower);
+            assertThat(withoutCounters(content(follower))).isEqualTo(withoutCounters(content(leader)));
+        }
+    }
+
+    /** Add a new variable to the list with what it does to definitions, and to the dialect if it does something. */
+    @Test
+    void everySessionVariableIsKnown() throws Exception {
+        String list = "session-variables-" + EngineUnderTest.family().name() + ".txt";
+        List<String> known = new ArrayList<>();
+        try (InputStream file = DefinitionIT.class.getResourceAsStream(list)) {
+            new String(file.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .map(line -> line.replaceFirst(" .*", ""))
+                    .forEach(known::add);
+        }
+        String table = EngineUnderTest.isMySql()
+                ? "performance_schema.variables_metadata"
+                : "information_schema.system_variables";
+        try (TestEngine engine = TestEngine.started(directory)) {
+            assertThat(engine
+                            .query("SELECT LOWER(variable_name) FROM " + table
+                                    + " WHERE variable_scope LIKE 'SESSION%'")
+                            .stream()
+                            .map(row -> row.get(0)))
+                    .as("find out whether it shapes definitions or values, see %s", list)
+                    .isNotEmpty()
+                    .isSubsetOf(known);
+        }
+    }
+
+    private static Rewriting rewriting(DefinitionDialect dialect, Connection session, String sql) throws SQLException {
+        try (Statement statement = session.createStatement();
+                ResultSet answer = statement.executeQuery(dialect.question(sql, true))) {
+            answer.next();
+            String text = answer.getString(1);
+            return dialect.rewrite(sql, true, text == null ? "" : text, name -> name.equals("OWN"));
+        }
+    }
+
+    /** What the leader's node does with a client's statement. */
+    private static void define(ReplicationFixture fixture, Connection session, String sql) throws SQLException {
+        run(session, rewriting(fixture.family.definitions(), session, sql).sql());
+    }
+
+    /** Definitions and rows; of tables without a key, the order of rows is each engine's own. */
+    private static List<String> content(TestEngine engine) throws SQLException {
+        List<String> content = new ArrayList<>();
+        for (var table : engine.query(
+                "SELECT table_name FROM information_schema.tables WHERE table_schema='d'" + " ORDER BY table_name")) {
+            String name = "d.`" + table.get(0) + "`";
+            content.add(engine.query("SHOW CREATE TABLE " + name).toString());
+            engine.query("SELECT * FROM " + name).stream()
+                    .map(row -> name + row)
+                    .sorted()
+                    .forEach(content::add);
+        }
+        content.add(engine.query("SELECT * FROM mysql.db WHERE db = 'd'").toString());
+        return content;
+    }
+}

@@ -1,0 +1,235 @@
+package io.shareddb.engine.mysql.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.EventLoopGroup;
+import io.shareddb.engine.EngineState;
+import io.shareddb.engine.mysql.EngineUnderTest;
+import io.shareddb.engine.mysql.TestEngine;
+import io.shareddb.engine.mysql.capture.Capture;
+import io.shareddb.engine.mysql.capture.CaptureConfig;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.log.InMemoryReplicatedLog;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.LeadershipListener;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.position.EnginePosition;
+import io.shareddb.protocol.transport.EventLoops;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Engines that share one log in memory: one of them leads, the others follow. One test's thread. */
+final class ReplicationFixture implements AutoCloseable {
+    static final Duration LIMIT = Duration.ofSeconds(60);
+
+    private final Path directory;
+
+    final MySqlFlavor family;
+    final ExecutorService logThread = Executors.newSingleThreadExecutor();
+    final EventLoopGroup group = EventLoops.start(2, "test");
+    final InMemoryReplicatedLog log = new InMemoryReplicatedLog(logThread);
+    final LogArchive archive;
+    final AtomicReference<@Nullable Throwable> ended = new AtomicReference<>();
+    final List<AutoCloseable> resources = new ArrayList<>();
+    private final Map<BinlogServer, AtomicReference<@Nullable TestEngine>> followers = new HashMap<>();
+
+    @Nullable
+    Capture capture;
+
+    ReplicationFixture(Path directory) {
+        this(directory, EngineUnderTest.family());
+    }
+
+    /** For tests that start no engine. */
+    ReplicationFixture(Path directory, MySqlFlavor family) {
+        this.directory = directory;
+        this.family = family;
+        archive = new LogArchive(directory.resolve("archive"), ManagedEngine.families(), log, new Ignore());
+        log.start(archive);
+    }
+
+    TestEngine engine(Path directory) throws Exception {
+        TestEngine engine = TestEngine.started(directory);
+        engine.process().knowCommitted(() -> archive.knownPosition(family));
+        resources.add(engine);
+        return engine;
+    }
+
+    /** A new engine, in folder {@code a}, that leads in term 1. */
+    TestEngine leader() throws Exception {
+        TestEngine leader = engine(directory.resolve("a"));
+        var unused = lead(leader, 1);
+        return leader;
+    }
+
+    /** A new engine, in folder {@code b}, that follows. */
+    TestEngine follower() throws Exception {
+        TestEngine follower = engine(directory.resolve("b"));
+        follow(follower, relay());
+        return follower;
+    }
+
+    BinlogServer relay() throws Exception {
+        return relay(RelayConfig.onLoopback());
+    }
+
+    /** Feeds the engine that {@link #follow}s it. */
+    BinlogServer relay(RelayConfig config) throws Exception {
+        AtomicReference<@Nullable TestEngine> fed = new AtomicReference<>();
+        BinlogServer relay = relay(config, new AppliedWait() {
+            @Override
+            public boolean await(EnginePosition position, Duration timeout) {
+                return Objects.requireNonNull(fed.get()).administration().awaitApplied(position, timeout);
+            }
+
+            @Override
+            public long prepareForDefinition(long known) {
+                return Objects.requireNonNull(fed.get()).administration().prepareForDefinition(known);
+            }
+        });
+        followers.put(relay, fed);
+        return relay;
+    }
+
+    BinlogServer relay(RelayConfig config, AppliedWait applied) throws Exception {
+        BinlogServer relay = new BinlogServer(config, family, archive, applied, group, new SecureRandom());
+        resources.add(relay);
+        return relay;
+    }
+
+    /** The engine has applied everything. */
+    Capture lead(TestEngine engine, long term) throws Exception {
+        Capture previous = capture;
+        if (previous != null) {
+            previous.close();
+            log.depose(false);
+        }
+        log.elect(term);
+        engine.administration().stopFollowing();
+        engine.administration().prepareToLead(term);
+        Capture next =
+                new Capture(CaptureConfig.of(family, engine.process().access()), group, log, archive, ended::set);
+        capture = next;
+        resources.add(next);
+        next.connect(archive.committed().position()).toCompletableFuture().get(10, TimeUnit.SECONDS);
+        next.open(term, new NodeId("n" + engine.port()), archive.committed().position())
+                .toCompletableFuture()
+                .get(10, TimeUnit.SECONDS);
+        engine.administration().openForWrites();
+        return next;
+    }
+
+    /** From where its own position says, or from what it wrote as a leader. */
+    void follow(TestEngine engine, BinlogServer relay) {
+        EngineState state = engine.administration().state();
+        var own = state.originated()
+                .filter(gtid -> !state.applied().contains(gtid))
+                .map(gtid -> state.applied().plus(gtid))
+                .orElse(state.applied());
+        Objects.requireNonNull(followers.get(relay)).set(engine);
+        engine.administration().follow(relay.address(), own);
+    }
+
+    void awaitApplied(TestEngine engine) {
+        await("engine to apply " + archive.committed(), () -> {
+            EngineState state = engine.administration().state();
+            assertThat(state.followError()).isEmpty();
+            return state.applied().text().equals(archive.committed().position().text());
+        });
+    }
+
+    static void await(String what, Callable<Boolean> condition) {
+        long deadline = System.nanoTime() + LIMIT.toNanos();
+        try {
+            while (!condition.call()) {
+                assertThat(System.nanoTime()).as("waiting for " + what).isLessThan(deadline);
+                TimeUnit.MILLISECONDS.sleep(5);
+            }
+        } catch (Exception e) {
+            throw new IllegalStateException("waiting for " + what, e);
+        }
+    }
+
+    static void run(TestEngine engine, String... statements) throws SQLException {
+        try (Connection connection = engine.asClient()) {
+            run(connection, statements);
+        }
+    }
+
+    static void run(Connection connection, String... statements) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            for (String sql : statements) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    /** Checksums of all tables of the clients. */
+    static Map<String, String> checksums(TestEngine engine) throws SQLException {
+        Map<String, String> sums = new TreeMap<>();
+        for (var row :
+                engine.query("SELECT CONCAT('`', table_schema, '`.`', table_name, '`') FROM information_schema.tables"
+                        + " WHERE table_schema NOT IN ('mysql','sys','information_schema','performance_schema')"
+                        + " AND table_type IN ('BASE TABLE', 'SEQUENCE')")) {
+            String table = String.valueOf(row.get(0));
+            sums.put(
+                    table,
+                    String.valueOf(
+                            engine.query("CHECKSUM TABLE " + table).get(0).get(1)));
+        }
+        return sums;
+    }
+
+    @Override
+    public void close() {
+        for (int i = resources.size() - 1; i >= 0; i--) {
+            try {
+                resources.get(i).close();
+            } catch (Exception e) {
+                throw new IllegalStateException("cannot close " + resources.get(i), e);
+            }
+        }
+        log.close();
+        archive.close();
+        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);
+        logThread.shutdown();
+        await("the log's thread to end", logThread::isTerminated);
+    }
+
+    private static final class Ignore implements LeadershipListener {
+        @Override
+        public void onLeader(long term) {}
+
+        @Override
+        public void onNotLeader(long term) {}
+
+        @Override
+        public void onLeaderChanged(Optional<NodeId> leader, long term) {}
+
+        @Override
+        public void onReseedRequired(long firstAvailable) {}
+
+        @Override
+        public void onFatal(Throwable cause) {
+            throw new IllegalStateException(cause);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.shareddb.engine.mysql.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.engine.mysql.TestEngine;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.testing.Tags;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag(Tags.MARIADB)
+class RestoreJournalIT {
+
+    @Test
+    void stagedTableSurvivesAFailedRename(@TempDir Path directory) throws Exception {
+        String staging = Staging.PREFIX + "0";
+        try (TestEngine engine = TestEngine.started(directory);
+                BulkConnection session = BulkConnection.open(engine.process().access())) {
+            engine.execute(
+                    "CREATE DATABASE " + staging,
+                    "CREATE TABLE " + staging + ".t (id INT)",
+                    "INSERT INTO " + staging + ".t VALUES (1)");
+            session.execute("SET sql_log_bin = 0, autocommit = 0");
+            RestoreJournal journal =
+                    new RestoreJournal(session, engine.process().access());
+            journal.create();
+            journal.addUndo(List.of(
+                    RestoreStep.of("RENAME TABLE " + staging + ".t TO `" + "x".repeat(65) + "`"),
+                    RestoreStep.of(Staging.DROP + "0")));
+
+            assertThat(journal.execute(true)).hasSize(2).last().asString().contains("remain in " + staging);
+            assertThat(engine.value("SELECT id FROM " + staging + ".t")).isEqualTo("1");
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.shareddb.log.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+
+class AccountStatementsTest {
+    private static final int HEADER_BYTES = 19;
+
+    @Test
+    void findsARevokeBehindACommentOfAnyLength() {
+        for (int length = 4_000; length < 8_300; length++) {
+            String comment = "/*" + "x".repeat(length) + "*/ ";
+            assertThat(AccountStatements.mayBeIn(transaction(comment + "REVOKE ALL ON a.* FROM b")))
+                    .isTrue();
+            assertThat(AccountStatements.mayBeIn(transaction(comment + "DROP TABLE a")))
+                    .isFalse();
+        }
+    }
+
+    /** Returns an empty first event and a query event. Only the types and lengths in the headers are set. */
+    private static ByteBuffer transaction(String sql) {
+        byte[] text = sql.getBytes(StandardCharsets.US_ASCII);
+        return ByteBuffer.allocate(2 * HEADER_BYTES + text.length)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putInt(9, HEADER_BYTES)
+                .put(HEADER_BYTES + 4, (byte) 2)
+                .putInt(HEADER_BYTES + 9, HEADER_BYTES + text.length)
+                .put(2 * HEADER_BYTES, text);
+    }
+}

@@ -1,0 +1,42 @@
+package io.shareddb.log.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CheckpointIndexTest {
+    @TempDir
+    Path directory;
+
+    private static Checkpoint checkpoint(long nextIndex) {
+        return new Checkpoint(nextIndex, nextIndex, 4, 1, 1, 1000, "0-1-" + nextIndex, "0-1-" + nextIndex);
+    }
+
+    @Test
+    void commitsDoNotWaitWhileTheIndexIsSynced() {
+        EpochHeader header = ArchiveFixture.header(4, 1, "");
+        AtomicInteger synced = new AtomicInteger();
+        CheckpointIndex[] index = new CheckpointIndex[1];
+        index[0] = CheckpointIndex.open(directory, file -> {
+            // The disk takes as long as it takes the log's thread to add a checkpoint.
+            CompletableFuture.runAsync(() -> index[0].add(checkpoint(20), header))
+                    .orTimeout(10, TimeUnit.SECONDS)
+                    .join();
+            assertThat(Files.size(file)).isPositive();
+            synced.incrementAndGet();
+        });
+        index[0].force();
+        assertThat(synced).hasValue(0); // nothing was written yet
+        index[0].add(checkpoint(10), header);
+        index[0].force();
+        assertThat(synced).hasValue(1);
+        index[0].close();
+        assertThat(CheckpointIndex.open(directory).last(any -> true, 1)).hasValue(checkpoint(20));
+    }
+}

@@ -1,0 +1,225 @@
+package io.shareddb.log.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.shareddb.engine.mysql.history.CommitMarker;
+import io.shareddb.engine.mysql.history.HistoryFilter;
+import io.shareddb.engine.mysql.history.HistoryIndex;
+import io.shareddb.engine.mysql.history.HistoryPage;
+import io.shareddb.engine.mysql.history.TransactionHistory;
+import io.shareddb.engine.mysql.outcome.CommitOutcomes;
+import io.shareddb.engine.mysql.outcome.TrackedTransaction;
+import io.shareddb.log.NodeId;
+import io.shareddb.protocol.binlog.Checksum;
+import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.EventType;
+import io.shareddb.protocol.wire.Bytes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Searches give the same with an index, without one, and with a damaged one. */
+class IndexedHistoryTest {
+    private static final int TRANSACTIONS = 9_000; // two blocks and a rest
+    private static final Duration PATIENT = Duration.ofMinutes(5);
+    private static final CommitMarker MARKER = new CommitMarker("a".repeat(32));
+
+    @TempDir
+    Path directory;
+
+    private ArchiveFixture fixture;
+    private long seq;
+    private long batches;
+
+    @BeforeEach
+    void open() {
+        fixture = new ArchiveFixture(directory);
+        fixture.open(1, "");
+    }
+
+    @AfterEach
+    void close() {
+        fixture.archive.close();
+    }
+
+    @Test
+    void indexChangesNoAnswer() throws Exception {
+        for (int i = 1; i <= TRANSACTIONS; i++) {
+            commit(insert(i % 1024 == 0 ? "r" : "t", i % 1000, 1), query(i == 4097 ? MARKER.sql() : "SAVEPOINT x"));
+        }
+        HistoryIndex index = index();
+        assertAnswers(index);
+        assertThat(update(index)).isEqualTo(2);
+        assertAnswers(index);
+        assertThat(update(index())).as("after a restart").isZero();
+
+        Path block = directory.resolve("history/4097-8192.block");
+        byte[] bytes = Files.readAllBytes(block);
+        Arrays.fill(bytes, 8, bytes.length - 8, (byte) 0);
+        Files.write(block, bytes);
+        Files.write(directory.resolve("history/1-4096.block"), new byte[3]);
+        index = index();
+        assertAnswers(index);
+        assertThat(update(index)).isEqualTo(2);
+        assertAnswers(index);
+    }
+
+    private void assertAnswers(HistoryIndex index) throws InterruptedException {
+        TransactionHistory history = new TransactionHistory(fixture.archive, index, PATIENT);
+        assertThat(all(history, filter("d.r", ""), 3)).isEqualTo(newestFirst(i -> i % 1024 == 0));
+        assertThat(all(history, filter("d.t", ""), 1000)).isEqualTo(newestFirst(i -> i % 1024 != 0));
+        assertThat(all(history, filter("d.t", "97"), 4)).isEqualTo(newestFirst(i -> i % 1000 == 97));
+        assertThat(all(history, filter("d.t", "1000"), 4)).isEmpty();
+        assertThat(history.findMarker(MARKER, 1, seq)).isEqualTo(new TransactionHistory.MarkerSearch(true, 4097));
+        assertThat(history.findMarker(MARKER, 4098, seq))
+                .isEqualTo(new TransactionHistory.MarkerSearch(false, seq + 1));
+    }
+
+    @Test
+    void searchWithoutTimeStillGetsOn() throws Exception {
+        for (int i = 1; i <= 20; i++) {
+            commit(insert("t", i % 7, 1));
+        }
+        assertThat(all(new TransactionHistory(fixture.archive, Duration.ZERO), filter("d.t", "1"), 50))
+                .containsExactly(15L, 8L, 1L);
+    }
+
+    @Test
+    void endOfAHugeTransactionIsFound() throws Exception {
+        ByteBuf events = Unpooled.buffer();
+        for (int i = 0; i < 30; i++) {
+            events.writeBytes(insert("t", i * 10_000, 10_000));
+        }
+        commit(events, insert("h", 0, 1_000_000), insert("r", 5, 1), query(MARKER.sql()));
+        HistoryIndex index = index();
+        TransactionHistory history = new TransactionHistory(fixture.archive, index, PATIENT);
+        for (int blocks : List.of(1, 0)) {
+            assertThat(all(history, filter("d.t", "299999"), 1)).containsExactly(1L);
+            assertThat(all(history, filter("d.h", ""), 1)).containsExactly(1L);
+            assertThat(all(history, filter("d.r", "5"), 1)).containsExactly(1L);
+            assertThat(history.findMarker(MARKER, 1, 1).found()).isTrue();
+            assertThat(update(index)).isEqualTo(blocks);
+        }
+    }
+
+    @Test
+    void commitWithoutAnswerIsPendingUntilTheNextOpening() {
+        CommitOutcomes outcomes = new CommitOutcomes(
+                new NodeId("n1"),
+                fixture.archive,
+                new TransactionHistory(fixture.archive, PATIENT),
+                new CommitOutcomes.Leader(() -> 1, () -> CompletableFuture.completedFuture(seq)),
+                Runnable::run);
+        Function<TrackedTransaction, String> ask = asked -> outcomes.resolve(asked.token())
+                .toCompletableFuture()
+                .join()
+                .state()
+                .label();
+        List<TrackedTransaction> three = Stream.generate(
+                        () -> outcomes.track(1, revoked -> {}).orElseThrow())
+                .limit(3)
+                .toList();
+        assertThat(three).allMatch(TrackedTransaction::beginCommit);
+        three.forEach(TrackedTransaction::release);
+        assertThat(three).map(ask).containsOnly("pending");
+
+        commit(insert("t", 1, 1), query(three.get(0).token().marker().sql()));
+        commit(insert("t", 2, 1), query(three.get(1).token().marker().sql()), query("ROLLBACK"));
+        assertThat(three).map(ask).containsExactly("committed", "pending", "pending");
+        fixture.open(1, 2, "0-1-2");
+        assertThat(three).map(ask).containsExactly("committed", "rolled back", "rolled back");
+    }
+
+    private HistoryIndex index() throws IOException {
+        return new HistoryIndex(directory.resolve("history"), fixture.archive);
+    }
+
+    private static int update(HistoryIndex index) throws IOException, InterruptedException {
+        int blocks = 0;
+        while (index.update(() -> {})) {
+            blocks++;
+        }
+        return blocks;
+    }
+
+    private static HistoryFilter filter(String table, String key) {
+        return new HistoryFilter(
+                Optional.of(table),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(key).filter(text -> !text.isEmpty()));
+    }
+
+    private static List<Long> newestFirst(Predicate<Long> wanted) {
+        return LongStream.iterate(TRANSACTIONS, i -> i > 0, i -> i - 1)
+                .boxed()
+                .filter(wanted)
+                .toList();
+    }
+
+    private static List<Long> all(TransactionHistory history, HistoryFilter filter, int limit)
+            throws InterruptedException {
+        List<Long> seqs = new ArrayList<>();
+        for (long before = Long.MAX_VALUE; before > 0; ) {
+            HistoryPage page = history.newest(filter, before, 0, limit);
+            page.transactions().forEach(transaction -> seqs.add(transaction.seq()));
+            assertThat(page.before()).isLessThan(before);
+            before = page.before();
+        }
+        return seqs;
+    }
+
+    private void commit(ByteBuf... events) {
+        ByteBuf rest = Unpooled.copiedBuffer(events);
+        String gtid = "0-1-" + ++seq;
+        while (rest.isReadable()) {
+            boolean first = rest.readerIndex() == 0;
+            ByteBuffer piece =
+                    rest.readSlice(Math.min(rest.readableBytes(), 200_000)).nioBuffer();
+            fixture.batch(
+                    1, ++batches, new Fragment(first, !rest.isReadable(), first ? gtid : "", first ? 5000 : 0, piece));
+        }
+    }
+
+    /** Rows of {@code d.TABLE}, which has a name of one letter and an INT as its key. */
+    private static ByteBuf insert(String table, int firstKey, int count) {
+        Bytes map = Bytes.hex(
+                "0100000000000000" + "016400" + "01" + Bytes.utf8(table).toHex() + "00" // id, flags, names
+                        + "01030000" + "080100"); // the column, the key
+        ByteBuf rows = Unpooled.buffer().writeLongLE(1).writeByte(1).writeByte(1);
+        for (int i = 0; i < count; i++) {
+            rows.writeByte(0).writeIntLE(firstKey + i);
+        }
+        return event(EventType.TABLE_MAP, map.toByteBuf()).writeBytes(event(EventType.WRITE_ROWS_V1, rows));
+    }
+
+    private static ByteBuf query(String sql) {
+        return event(
+                EventType.QUERY,
+                Unpooled.buffer().writeZero(14).writeBytes(Bytes.utf8(sql).toByteBuf()));
+    }
+
+    private static ByteBuf event(int type, ByteBuf body) {
+        ByteBuf event = Unpooled.buffer();
+        new EventHeader(0, type, 1, EventHeader.BYTES + 4L + body.readableBytes(), 0, 0).write(event);
+        Checksum.CRC32.fix(event.writeBytes(body).writeInt(0));
+        return event;
+    }
+}

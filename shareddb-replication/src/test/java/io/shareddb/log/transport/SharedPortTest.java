@@ -1,0 +1,86 @@
+package io.shareddb.log.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.log.tls.PendingConnections;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class SharedPortTest {
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+    /** A port that reads one byte at a time needs many minutes for this transfer. */
+    @Test
+    @Timeout(30)
+    void largeTransferReachesTheSecondServer() throws IOException {
+        byte[] sent = new byte[32 << 20];
+        Arrays.fill(sent, (byte) 'x');
+        try (ServerSocket second = new ServerSocket(0, 1, LOOPBACK);
+                SharedPort port = new SharedPort(
+                        new InetSocketAddress(LOOPBACK, 0),
+                        new InetSocketAddress(LOOPBACK, second.getLocalPort()),
+                        new PendingConnections(1))) {
+            CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> send(sent, port.address()));
+            try (Socket accepted = second.accept()) {
+                byte[] received = accepted.getInputStream().readAllBytes();
+                sending.join();
+
+                assertThat(received).hasSizeGreaterThan(sent.length); // the PROXY header comes first
+                assertThat(Arrays.mismatch(
+                                received, received.length - sent.length, received.length, sent, 0, sent.length))
+                        .isEqualTo(-1);
+            }
+        }
+    }
+
+    @Test
+    @Timeout(30)
+    void onlyUnauthenticatedConnectionsAreClosedAtTheLimit() throws IOException {
+        PendingConnections pending = new PendingConnections(1);
+        try (ServerSocket second = new ServerSocket(0, 3, LOOPBACK);
+                SharedPort port = new SharedPort(
+                        new InetSocketAddress(LOOPBACK, 0),
+                        new InetSocketAddress(LOOPBACK, second.getLocalPort()),
+                        pending);
+                Socket node = knock(port);
+                Socket ofNode = second.accept()) {
+            pending.remove((InetSocketAddress) node.getLocalSocketAddress());
+            try (Socket older = knock(port);
+                    Socket ofOlder = second.accept();
+                    Socket newer = knock(port);
+                    Socket ofNewer = second.accept()) {
+                assertThat(older.getInputStream().read()).isEqualTo(-1);
+                ofOlder.getInputStream().transferTo(OutputStream.nullOutputStream()); // ends when the port closes it
+
+                ofNode.getOutputStream().write(1);
+                ofNewer.getOutputStream().write(2);
+                assertThat(node.getInputStream().read()).isEqualTo(1);
+                assertThat(newer.getInputStream().read()).isEqualTo(2);
+            }
+        }
+    }
+
+    private static Socket knock(SharedPort port) throws IOException {
+        Socket socket = new Socket(LOOPBACK, port.address().getPort());
+        socket.getOutputStream().write('x');
+        return socket;
+    }
+
+    private static void send(byte[] bytes, InetSocketAddress address) {
+        try (Socket socket = new Socket(address.getAddress(), address.getPort());
+                OutputStream out = socket.getOutputStream()) {
+            out.write(bytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

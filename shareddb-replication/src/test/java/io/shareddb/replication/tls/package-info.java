@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.replication.tls;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,94 @@
+package io.shareddb.launcher;
+
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.node.config.EngineConfig;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.CodeSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Where this program was started from: the jar, beside it {@code lib/}, {@code engines/}, the operators' JVM flags and
+ * the archive of loaded classes.
+ *
+ * @param jar the launcher's jar, or a directory of classes when it is run from a build's output
+ */
+record Distribution(Path jar) {
+    /** JVM flags of operators, one a line; read by {@code java} itself. */
+    private static final String JVM_FLAGS = "operator.jvm";
+    /** Loaded classes as the JVM maps them, made by the start script; not needed. */
+    private static final String CLASS_ARCHIVE = "shareddb.jsa";
+
+    static Distribution current() {
+        CodeSource source = Main.class.getProtectionDomain().getCodeSource();
+        try {
+            return new Distribution(Path.of(source.getLocation().toURI()));
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException("the launcher's own place is no path: " + source, e);
+        }
+    }
+
+    /** Returns the jar of the packaged engine in {@code engines/}, if there is one. */
+    Optional<Path> engineJar() {
+        Path engines = jar.resolveSibling("engines");
+        if (!Files.isDirectory(engines)) {
+            return Optional.empty();
+        }
+        try (Stream<Path> files = Files.list(engines)) {
+            return files.filter(file -> file.getFileName().toString().contains("-db-linux")
+                            && file.toString().endsWith(".jar"))
+                    .max(Comparator.naturalOrder());
+        } catch (IOException e) {
+            return Optional.empty(); // the node looks for an installed engine
+        }
+    }
+
+    /**
+     * Returns the engine that a node runs if {@code ENGINE_BINARY} is not set.
+     *
+     * @throws CommandException if the machine has no usable engine
+     */
+    EngineBinaries defaultEngine(EngineConfig config) {
+        try {
+            return config.jar()
+                    .or(this::engineJar)
+                    .map(engine -> EngineBinaries.ofJar(engine, config.cache()))
+                    .orElseGet(() -> EngineBinaries.ofClassPath(config.cache()));
+        } catch (EngineException e) {
+            throw new CommandException(ExitCodes.CANNOT_START, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns the command that runs this program in a new JVM with the flags of an operator. */
+    List<String> operatorCommand(Path nodeDirectory, List<String> arguments) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        Path flags = jar.resolveSibling(JVM_FLAGS);
+        if (Files.isReadable(flags)) {
+            command.add("@" + flags);
+        }
+        Path classes = jar.resolveSibling(CLASS_ARCHIVE);
+        if (Files.isReadable(classes)) {
+            command.add("-XX:SharedArchiveFile=" + classes);
+            command.add("-Xlog:cds=off");
+            command.add("-Xlog:cds+dynamic=off");
+        }
+        command.add("-XX:ErrorFile=" + nodeDirectory.resolve("operator.crash.%p.log"));
+        if (Files.isDirectory(jar)) {
+            command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        } else {
+            command.addAll(List.of("-jar", jar.toString()));
+        }
+        command.addAll(arguments);
+        return command;
+    }
+}

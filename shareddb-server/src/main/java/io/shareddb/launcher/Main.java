@@ -1,0 +1,110 @@
+package io.shareddb.launcher;
+
+import io.shareddb.launcher.admin.CommandGroup;
+import io.shareddb.launcher.admin.ManagementCommands;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.IoErrors;
+import io.shareddb.node.config.ConfigException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.Charset;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Consumer;
+import picocli.CommandLine;
+import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** The entry point of the {@code shareddb} program. */
+public final class Main {
+    private Main() {}
+
+    /** Runs one command and exits with its code. */
+    public static void main(String[] arguments) {
+        // Unlike picocli's own writer, this one reports a closed pipe.
+        PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
+        // Reading the annotations of all commands would take a tenth of a node's start-up time.
+        boolean node = arguments.length > 0 && arguments[0].equals("server");
+        System.exit(
+                (node ? commandLine(unused -> {}) : commandLine()).setOut(out).execute(arguments));
+    }
+
+    static CommandLine commandLine() {
+        return commandLine(Main::addManagementCommands);
+    }
+
+    private static CommandLine commandLine(Consumer<CommandLine> moreCommands) {
+        CommandLine commandLine = new CommandLine(new SharedDbCommand());
+        SettingOptions.addTo(Objects.requireNonNull(commandLine.getSubcommands().get("server"))
+                .getCommandSpec());
+        moreCommands.accept(commandLine);
+        HelpLayout.apply(commandLine);
+        commandLine.setExpandAtFiles(false); // values of parameters may begin with @
+        commandLine.setParameterExceptionHandler((exception, arguments) -> reportUsage(exception));
+        commandLine.setExecutionExceptionHandler((exception, command, parsed) -> report(exception, command.getErr()));
+        return commandLine;
+    }
+
+    private static void addManagementCommands(CommandLine shareddb) {
+        CommandLine recover = new CommandLine(new RecoverCommand());
+        SettingOptions.addUnlistedTo(recover.getCommandSpec());
+        ManagementCommands.addTo(shareddb, recover);
+        shareddb.addSubcommand(
+                CommandGroup.of("account", "Reset the password of a database account.", new ResetPasswordCommand()));
+    }
+
+    private static int reportUsage(ParameterException exception) {
+        CommandLine command = exception.getCommandLine();
+        PrintWriter err = command.getErr();
+        if (exception instanceof UnmatchedArgumentException unmatched
+                && !unmatched.isUnknownOption()
+                && !unmatched.getUnmatched().isEmpty()
+                && !command.getSubcommands().isEmpty()) {
+            String word = unmatched.getUnmatched().get(0);
+            printError(err, "Unknown command: '" + word + "'");
+            List<String> withNoun = command.getSubcommands().values().stream()
+                    .flatMap(noun -> noun.getSubcommands().values().stream())
+                    .filter(verb -> verb.getCommandName().equals(word))
+                    .map(verb -> verb.getCommandSpec().qualifiedName())
+                    .toList();
+            if (withNoun.isEmpty()) {
+                unmatched.printSuggestions(err);
+            } else {
+                err.println("Did you mean: " + String.join(" or ", withNoun) + "?");
+            }
+        } else {
+            // Picocli appends the Java exception to the message about a value that it cannot convert.
+            printError(err, String.valueOf(exception.getMessage()).replaceFirst(" \\(java\\..*", ""));
+            UnmatchedArgumentException.printSuggestions(exception, err);
+        }
+        err.println("Run '" + command.getCommandSpec().qualifiedName() + " --help' for usage.");
+        return ExitCodes.USAGE;
+    }
+
+    private static int report(Exception exception, PrintWriter err) {
+        if (exception instanceof ConfigException config) {
+            int count = config.problems().size();
+            printError(err, String.format(Locale.ROOT, "%d problem%s in the settings", count, count == 1 ? "" : "s"));
+            config.problems().forEach(problem -> err.println("  " + problem));
+            return ExitCodes.USAGE;
+        }
+        if (exception instanceof CommandException failure) {
+            printError(err, String.valueOf(failure.getMessage()));
+            return failure.exitCode();
+        }
+        if (exception instanceof IOException failure) {
+            printError(err, IoErrors.describe(failure));
+            return ExitCodes.FAILED;
+        }
+        printError(err, "an internal error occurred. Include the following trace in a bug report.");
+        exception.printStackTrace(err);
+        return ExitCodes.FAILED;
+    }
+
+    private static void printError(PrintWriter err, String message) {
+        err.println(Ansi.AUTO.string("@|bold,red error:|@ ") + message);
+    }
+}

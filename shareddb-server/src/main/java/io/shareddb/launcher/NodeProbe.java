@@ -1,0 +1,40 @@
+package io.shareddb.launcher;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.launcher.client.ApiException;
+import io.shareddb.launcher.client.ApiRequest;
+import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.client.NodeAddress;
+import io.shareddb.launcher.client.UnreachableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Asks nodes of this machine how they are; none has to answer. Thread-safe. */
+final class NodeProbe {
+    private static final Duration LIMIT = Duration.ofSeconds(3);
+
+    private final Map<String, ManagementClient> nodes = new ConcurrentHashMap<>();
+
+    /** The cluster as the node at {@code url} sees it; empty if it does not tell. */
+    Optional<JsonNode> cluster(String url) throws InterruptedException {
+        return get(url, "/v1/cluster");
+    }
+
+    /** Whether {@code path}, a probe, answers 200. */
+    boolean answers(String url, String path) throws InterruptedException {
+        return get(url, path).isPresent();
+    }
+
+    private Optional<JsonNode> get(String url, String path) throws InterruptedException {
+        ManagementClient node = nodes.computeIfAbsent(
+                url, known -> new ManagementClient(List.of(new NodeAddress(known, "")), Optional.empty()));
+        try {
+            return Optional.of(node.call(ApiRequest.get(path).within(LIMIT)));
+        } catch (ApiException | UnreachableException e) {
+            return Optional.empty(); // whether it answers is the question
+        }
+    }
+}

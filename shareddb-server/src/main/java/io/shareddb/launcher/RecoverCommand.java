@@ -1,0 +1,170 @@
+package io.shareddb.launcher;
+
+import io.shareddb.cluster.member.FileStateStore;
+import io.shareddb.cluster.member.StateException;
+import io.shareddb.cluster.recovery.Recovery;
+import io.shareddb.cluster.recovery.RecoveryException;
+import io.shareddb.cluster.recovery.Survivor;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.IoErrors;
+import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.node.config.ConfigException;
+import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.Setting;
+import io.shareddb.node.layout.DirectoryInUseException;
+import io.shareddb.node.layout.NodeLayout;
+import io.shareddb.node.layout.PidFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code shareddb cluster recover}. */
+@Command(
+        name = "recover",
+        description = {
+            "Recover a cluster that has permanently lost its quorum.",
+            "Stop a surviving node, and run this command on its machine with the same settings. The"
+                    + " command accepts the options, variables and CONFIG_FILE of 'shareddb server'. For a"
+                    + " directory of 'shareddb up', it finds the password and the cluster secret itself.",
+            "The command contacts the other nodes, and shows its plan and the transactions that may"
+                    + " be lost. It changes nothing without --yes.",
+            "After the recovery, the survivors form a new cluster, which refuses the lost nodes."
+                    + " Other nodes join with empty data directories. See" + " docs/how-to/recover-from-quorum-loss.md."
+        },
+        exitCodeList = {ExitCodes.Help.OK, ExitCodes.Help.USAGE, ExitCodes.Help.CANNOT_START, ExitCodes.Help.REFUSED})
+final class RecoverCommand implements Callable<Integer> {
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "DIRECTORY",
+            description = "The data directory of each surviving voter on this machine. Default: DATA_DIR.")
+    private List<Path> directories = List.of();
+
+    @Option(names = "--yes", description = "Carry out the recovery.")
+    private boolean yes;
+
+    @Option(
+            names = "--without-asking",
+            description = "With --yes, recover even if the command cannot check whether the other nodes are"
+                    + " running. If a majority of them is running, two separate clusters result.")
+    private boolean withoutAsking;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException {
+        Map<Setting, String> flags = SettingOptions.given(spec.commandLine().getParseResult());
+        flags.putIfAbsent(Setting.CLUSTER_SIZE, "1"); // so that PEERS need not be there: the members are known
+        flags.putIfAbsent(Setting.LOG_LEVEL, "ERROR");
+        RemainingNodes others;
+        List<Path> places = new ArrayList<>(directories);
+        try {
+            NodeConfig config = RecoverySettings.read(System.getenv(), flags, directories);
+            LoggingSetup.apply(config.logging());
+            others = RemainingNodes.of(config);
+            if (places.isEmpty()) {
+                places.add(config.dataDirectory());
+            }
+        } catch (ConfigException e) {
+            if (places.isEmpty()) {
+                throw e;
+            }
+            others = RemainingNodes.notAsked(String.join("; ", e.problems()));
+        }
+        try (Held held = new Held();
+                RemainingNodes remaining = others) {
+            for (Path place : places) {
+                held.open(place);
+            }
+            return recover(held.survivors, remaining);
+        } catch (RecoveryException | StateException e) {
+            throw new CommandException(ExitCodes.REFUSED, String.valueOf(e.getMessage()));
+        } catch (DirectoryInUseException e) {
+            throw new CommandException(
+                    ExitCodes.REFUSED, e.getMessage() + ". Stop that node first. Nothing was changed.");
+        } catch (IOException e) {
+            throw new CommandException(ExitCodes.CANNOT_START, IoErrors.describe(e));
+        }
+    }
+
+    private int recover(List<Survivor> survivors, RemainingNodes remaining) throws IOException {
+        Terminal terminal = Terminal.of(spec);
+        remaining.ask(survivors);
+        RecoveryReport report = new RecoveryReport(survivors, remaining);
+        terminal.print(report.found());
+        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
+        Recovery recovery = Recovery.of(
+                survivors, remaining.aliveVoters(), UUID.randomUUID().toString(), now);
+        if (recovery.resumes()) {
+            terminal.print(
+                    "Resuming the unfinished recovery of " + recovery.plan().at() + ".");
+        } else {
+            remaining.checkNoneKnowsMore(recovery.chosen());
+            terminal.print(report.proposed(recovery));
+            Optional<String> unclear = withoutAsking ? Optional.empty() : remaining.unclear();
+            if (!yes) {
+                terminal.print(
+                        System.lineSeparator() + "Nothing was changed. To recover, repeat the command with --yes."
+                                + unclear.map(why -> " The command refuses --yes while " + why)
+                                        .orElse(""));
+                return ExitCodes.OK;
+            }
+            unclear.ifPresent(why -> {
+                throw new RecoveryException(why + " Nothing was changed.");
+            });
+        }
+        recovery.apply();
+        LoggerFactory.getLogger(RecoverCommand.class).info("recovered: {}", recovery.plan());
+        terminal.print(report.done(recovery));
+        return ExitCodes.OK;
+    }
+
+    /** Locks the directories of the survivors, as a running node does. */
+    private static final class Held implements AutoCloseable {
+        private final Deque<Closeable> open = new ArrayDeque<>();
+        private final List<Survivor> survivors = new ArrayList<>();
+
+        void open(Path place) throws IOException {
+            NodeLayout layout = new NodeLayout(place.toAbsolutePath().normalize());
+            if (!Files.isDirectory(layout.log())) {
+                throw new RecoveryException(
+                        place + " is not the data directory of a node, because it lacks " + layout.log());
+            }
+            open.push(PidFile.take(layout.operatorPid())::close);
+            Survivor survivor = Survivor.open(
+                    place.toString(),
+                    new FileStateStore(layout.directory()),
+                    layout.log(),
+                    layout.archive(),
+                    ManagedEngine.families());
+            open.push(survivor::close);
+            survivors.add(survivor);
+        }
+
+        @Override
+        public void close() throws IOException {
+            while (!open.isEmpty()) {
+                open.pop().close();
+            }
+        }
+    }
+}

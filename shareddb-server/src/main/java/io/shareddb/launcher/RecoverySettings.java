@@ -1,0 +1,74 @@
+package io.shareddb.launcher;
+
+import io.shareddb.cluster.member.FileStateStore;
+import io.shareddb.cluster.member.LocalNode;
+import io.shareddb.cluster.member.Membership;
+import io.shareddb.cluster.member.StateException;
+import io.shareddb.node.config.ConfigException;
+import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.Setting;
+import io.shareddb.node.layout.ClusterSecretFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** With which settings {@code recover} asks the other nodes. Stateless. */
+final class RecoverySettings {
+    private RecoverySettings() {}
+
+    /**
+     * The settings that are given; where they lack something and a directory was made by {@code up}, which keeps no
+     * settings but the password and the nodes' secret, those of its nodes.
+     *
+     * @param directories of survivors, as they were named
+     * @throws ConfigException if they do not suffice
+     */
+    static NodeConfig read(Map<String, String> environment, Map<Setting, String> flags, List<Path> directories) {
+        Map<Setting, String> more = new EnumMap<>(flags);
+        directories.forEach(directory -> addKept(directory, more));
+        drop(more, Setting.DB_INIT_PASS_FILE, environment, Setting.DB_INIT_PASS);
+        drop(more, Setting.CLUSTER_SECRET_FILE, environment, Setting.CLUSTER_SECRET);
+        try {
+            NodeConfig given = NodeConfig.read(environment, flags);
+            return given.trust().secret().isPresent() ? given : NodeConfig.read(environment, more);
+        } catch (ConfigException lacking) {
+            try {
+                return NodeConfig.read(environment, more);
+            } catch (ConfigException still) {
+                throw still.problems().size() < lacking.problems().size() ? still : lacking;
+            }
+        }
+    }
+
+    /** A text that is given comes before the file with it that was found. */
+    private static void drop(
+            Map<Setting, String> settings, Setting file, Map<String, String> environment, Setting text) {
+        if (environment.keySet().stream()
+                .anyMatch(name -> Setting.ofVariable(name).equals(Optional.of(text)))) {
+            settings.remove(file);
+        }
+    }
+
+    private static void addKept(Path directory, Map<Setting, String> settings) {
+        Optional<Path> password = PasswordFile.ofNode(directory);
+        if (password.isPresent() && Files.isDirectory(directory)) {
+            settings.putIfAbsent(Setting.DB_INIT_PASS_FILE, password.get().toString());
+            // nodes know each other by keys that follow from the cluster's name and its secret
+            clusterName(directory).ifPresent(name -> settings.putIfAbsent(Setting.CLUSTER_NAME, name));
+        }
+        ClusterSecretFile.find(directory)
+                .or(() -> password.flatMap(file -> ClusterSecretFile.find(file.resolveSibling(""))))
+                .ifPresent(file -> settings.putIfAbsent(Setting.CLUSTER_SECRET_FILE, file.toString()));
+    }
+
+    private static Optional<String> clusterName(Path directory) {
+        try {
+            return LocalNode.lastMembership(new FileStateStore(directory)).map(Membership::clusterName);
+        } catch (StateException e) { // whoever opens the directory says so
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.shareddb.launcher;
+
+import io.shareddb.cluster.peer.PasswordRequest;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.node.layout.NodeDirectories;
+import io.shareddb.node.layout.NodeLayout;
+import io.shareddb.node.layout.PasswordInbox;
+import io.shareddb.node.layout.PidFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code shareddb account reset-password}. */
+@Command(
+        name = "reset-password",
+        description = {
+            "Set a new password without knowing the current one.",
+            "Run the command on the machine of a running node, as the node's operating system user"
+                    + " or as root. Access to the data directory replaces the login. The new password applies"
+                    + " to all nodes.",
+            "If the account does not exist, the command creates it with all privileges."
+        },
+        exitCodeList = {
+            ExitCodes.Help.OK,
+            ExitCodes.Help.FAILED,
+            ExitCodes.Help.USAGE,
+            ExitCodes.Help.CANNOT_START,
+            ExitCodes.Help.NOT_READY,
+            ExitCodes.Help.REFUSED
+        })
+final class ResetPasswordCommand implements Callable<Integer> {
+    private static final int LIMIT_SECONDS = 30;
+    private static final long POLL_MILLIS = 50;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "The DATA_DIR of the node, or the directory of 'shareddb up'. Default: $DATA_DIR,"
+                    + " ./data or ./shareddb-data.")
+    private @Nullable Path directory;
+
+    @Option(
+            names = "--user",
+            paramLabel = "USER[@HOST]",
+            defaultValue = "root@%",
+            showDefaultValue = Visibility.ALWAYS,
+            description = "The account.")
+    private String user = "";
+
+    @Option(
+            names = "--password",
+            interactive = true,
+            description = "Prompt for the new password. Default: generate a password and print it.")
+    private char @Nullable [] password;
+
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description = "A file whose first line is the new password.")
+    private @Nullable Path passwordFile;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        int at = user.lastIndexOf('@');
+        String name = at < 0 ? user : user.substring(0, at);
+        String host = at < 0 ? "%" : user.substring(at + 1);
+        if (name.isEmpty() || host.isEmpty()) {
+            throw new CommandException(ExitCodes.USAGE, "--user: " + user + " (expected: a name, or name@host)");
+        }
+        PasswordInbox inbox = new PasswordInbox(runningNode());
+        Optional<String> given = given();
+        String chosen = given.orElseGet(PasswordFile::random);
+        PasswordInbox.Answer answer = ask(inbox, new PasswordRequest(name, host, chosen));
+        if (answer.error() != null) {
+            throw new CommandException(ExitCodes.REFUSED, answer.error());
+        }
+        Terminal terminal = Terminal.of(spec);
+        terminal.print(
+                answer.created()
+                        ? "Created the account " + name + "@" + host + " with all privileges."
+                        : "Changed the password of " + name + "@" + host + ".");
+        if (given.isEmpty()) {
+            terminal.print("Password: " + chosen);
+        }
+        return ExitCodes.OK;
+    }
+
+    private Optional<String> given() throws IOException {
+        if (passwordFile != null) {
+            List<String> lines = Files.readAllLines(passwordFile);
+            if (lines.isEmpty() || lines.get(0).isEmpty()) {
+                throw new CommandException(
+                        ExitCodes.USAGE, "--password-file: " + passwordFile + " has no password in its first line");
+            }
+            return Optional.of(lines.get(0));
+        }
+        if (password != null && password.length == 0) {
+            throw new CommandException(ExitCodes.USAGE, "--password: empty (expected: at least one character)");
+        }
+        return Optional.ofNullable(password).map(String::new);
+    }
+
+    private static PasswordInbox.Answer ask(PasswordInbox inbox, PasswordRequest request)
+            throws IOException, InterruptedException {
+        inbox.ask(request);
+        long began = System.nanoTime();
+        while (System.nanoTime() - began < TimeUnit.SECONDS.toNanos(LIMIT_SECONDS)) {
+            Optional<PasswordInbox.Answer> answer = inbox.answer();
+            if (answer.isPresent()) {
+                return answer.get();
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+        boolean untouched = inbox.withdraw();
+        throw new CommandException(
+                ExitCodes.NOT_READY,
+                "the node did not answer within " + LIMIT_SECONDS + " s. "
+                        + (untouched
+                                ? "Nothing was changed. See the node's log."
+                                : "The new password may already be in effect."));
+    }
+
+    private NodeLayout runningNode() throws IOException {
+        NodeDirectories directories = NodeDirectories.of(directory);
+        return directories.nodes().stream()
+                .filter(node -> PidFile.taken(node.operatorPid()))
+                .findFirst()
+                .orElseThrow(() -> new CommandException(
+                        ExitCodes.CANNOT_START,
+                        "--dir: no node is running in " + directories.places()
+                                + " (expected: the DATA_DIR of a running node on this machine)"));
+    }
+}

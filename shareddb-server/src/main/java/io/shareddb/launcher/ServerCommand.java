@@ -1,0 +1,157 @@
+package io.shareddb.launcher;
+
+import io.netty.util.NetUtil;
+import io.shareddb.cluster.repair.LogReplacedException;
+import io.shareddb.engine.mysql.managed.NoEngineException;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.IoErrors;
+import io.shareddb.node.InitialDataException;
+import io.shareddb.node.SharedDbNode;
+import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.Ports;
+import io.shareddb.node.layout.DirectoryInUseException;
+import java.io.IOException;
+import java.security.Security;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code shareddb server}: one node in this process. */
+@Command(
+        name = "server",
+        description = {
+            "Run one node.",
+            "The node reads its settings from options, environment variables and CONFIG_FILE, in"
+                    + " that order of precedence. The option --data-dir, for example, is the variable"
+                    + " DATA_DIR. Secrets such as DB_INIT_PASS and CLUSTER_SECRET have no option, because"
+                    + " every user of the machine can see a command line.",
+            "On SIGTERM or Ctrl-C, the node lets clients finish, hands over leadership, stops its"
+                    + " managed engine and exits with code 0."
+        },
+        exitCodeList = {ExitCodes.Help.OK, ExitCodes.Help.USAGE, ExitCodes.Help.CANNOT_START, ExitCodes.Help.NODE_FAILED
+        })
+final class ServerCommand implements Callable<Integer> {
+    static final String STOP_WITH_STANDARD_INPUT = "--stop-with-standard-input";
+
+    private static final Duration POLL_READY = Duration.ofMillis(100);
+
+    @Option(
+            names = STOP_WITH_STANDARD_INPUT,
+            description = "Stop gracefully when standard input closes, for example because the parent process exited.")
+    private boolean stopWithStandardInput;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        shortenDnsCache();
+        NodeConfig config = config();
+        LoggingSetup.apply(config.logging());
+        Logger log = LoggerFactory.getLogger(ServerCommand.class);
+        CompletableFuture<Void> ending = new CompletableFuture<>();
+        CompletableFuture<Integer> exitCode = new CompletableFuture<>();
+        Thread hook = new Thread(
+                () -> {
+                    boolean signalled = !exitCode.isDone();
+                    ending.complete(null);
+                    int code = exitCode.join();
+                    LoggingSetup.close();
+                    if (signalled) {
+                        // The JVM would exit with 143, which Docker, Kubernetes and systemd take for a failure.
+                        Runtime.getRuntime().halt(code);
+                    }
+                },
+                "stop");
+        Runtime.getRuntime().addShutdownHook(hook);
+        if (stopWithStandardInput) {
+            StandardInputWatch.start(() -> ending.complete(null));
+        }
+        try {
+            while (true) {
+                Optional<Throwable> failure = run(config, ending);
+                if (failure.isEmpty()) {
+                    exitCode.complete(ExitCodes.OK);
+                    return ExitCodes.OK;
+                }
+                if (failure.get() instanceof InitialDataException) {
+                    throw new CommandException(
+                            ExitCodes.NODE_FAILED, String.valueOf(failure.get().getMessage()));
+                }
+                if (failure.get() instanceof NoEngineException missing) {
+                    throw new CommandException(ExitCodes.CANNOT_START, String.valueOf(missing.getMessage()));
+                }
+                if (!(failure.get() instanceof LogReplacedException)) {
+                    log.error("{} failed", config.nodeName(), failure.get());
+                    return ExitCodes.NODE_FAILED;
+                }
+                log.warn(
+                        "{} is restarting: {}", config.nodeName(), failure.get().getMessage());
+            }
+        } catch (DirectoryInUseException e) {
+            throw new CommandException(ExitCodes.CANNOT_START, "DATA_DIR: " + e.getMessage());
+        } catch (IOException e) {
+            throw new CommandException(ExitCodes.CANNOT_START, IoErrors.describe(e));
+        } finally {
+            exitCode.complete(ExitCodes.NODE_FAILED);
+        }
+    }
+
+    /** Runs a node until it fails or is to stop. @return why it failed; empty: it was to stop */
+    private static Optional<Throwable> run(NodeConfig config, CompletableFuture<Void> ending) throws IOException {
+        try (SharedDbNode node = SharedDbNode.start(config)) {
+            node.onChange(now -> LoggingSetup.setLevel(now.logging()));
+            CompletableFuture<Optional<Throwable>> end = new CompletableFuture<>();
+            var unused = ending.thenAccept(stop -> end.complete(Optional.empty()));
+            var unusedToo = node.failure().thenAccept(cause -> end.complete(Optional.of(cause)));
+            while (!end.isDone() && !node.isReady()) {
+                LockSupport.parkNanos(POLL_READY.toNanos());
+            }
+            if (!end.isDone()) {
+                LoggerFactory.getLogger(ServerCommand.class).info(readyMessage(config));
+            }
+            return end.join();
+        }
+    }
+
+    /**
+     * Limits the JVM's cache of host names, and must run before the first lookup. A restarted pod or container keeps
+     * its name and gets a new address, which the default cache would hide from its peers for 30 seconds.
+     */
+    private static void shortenDnsCache() {
+        Security.setProperty("networkaddress.cache.ttl", "2");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    }
+
+    private static String readyMessage(NodeConfig config) {
+        Ports ports = config.ports();
+        boolean https = config.access().tls().adminRequired() && !ports.isLoopback();
+        return String.format(
+                Locale.ROOT,
+                "%s is ready. Connect with: mysql -h %s -P %d -u %s -p. Web UI: %s://%s/",
+                config.nodeName(),
+                ports.advertiseHost(),
+                ports.advertisedMysql(),
+                config.access().user(),
+                https ? "https" : "http",
+                NetUtil.toSocketAddressString(ports.advertiseHost(), ports.ui()));
+    }
+
+    private NodeConfig config() {
+        NodeConfig config = NodeConfig.read(
+                System.getenv(), SettingOptions.given(spec.commandLine().getParseResult()));
+        return config.engine().jar().isPresent()
+                ? config
+                : config.withEngineJar(Distribution.current().engineJar());
+    }
+}

@@ -1,0 +1,51 @@
+package io.shareddb.launcher;
+
+import io.shareddb.node.config.Setting;
+import java.util.EnumMap;
+import java.util.Map;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** Offers the settings as options. Secrets have no option, because every user of the machine can see a command line. */
+final class SettingOptions {
+    private SettingOptions() {}
+
+    static void addTo(CommandSpec command) {
+        add(command, false);
+    }
+
+    /** Accepts the options, but omits them from the help of a command that needs only a few of them. */
+    static void addUnlistedTo(CommandSpec command) {
+        add(command, true);
+    }
+
+    private static void add(CommandSpec command, boolean hidden) {
+        for (Setting setting : Setting.values()) {
+            if (!setting.secret()) {
+                String choices =
+                        setting.choices().isEmpty() ? "" : " Values: " + String.join(", ", setting.choices()) + ".";
+                String defaultText = setting.defaultText().isEmpty() ? "" : " Default: " + setting.defaultText() + ".";
+                command.addOption(OptionSpec.builder(setting.flag())
+                        .paramLabel("VALUE")
+                        .type(String.class)
+                        .hidden(hidden)
+                        .description(setting.meaning() + choices + defaultText)
+                        .build());
+            }
+        }
+    }
+
+    static Map<Setting, String> given(ParseResult parsed) {
+        Map<Setting, String> values = new EnumMap<>(Setting.class);
+        for (Setting setting : Setting.values()) {
+            if (!setting.secret()) {
+                String value = parsed.matchedOptionValue(setting.flag(), (String) null);
+                if (value != null) {
+                    values.put(setting, value);
+                }
+            }
+        }
+        return values;
+    }
+}

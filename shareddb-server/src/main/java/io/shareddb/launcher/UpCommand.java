@@ -1,0 +1,272 @@
+package io.shareddb.launcher;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.launcher.ClusterPlan.NodePlan;
+import io.shareddb.launcher.PasswordFile.Password;
+import io.shareddb.launcher.admin.ClusterSummary;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.node.config.EngineConfig;
+import io.shareddb.node.config.LoggingConfig;
+import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.Setting;
+import io.shareddb.node.layout.ClusterSecretFile;
+import io.shareddb.node.layout.DirectoryInUseException;
+import io.shareddb.node.layout.PidFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code shareddb up}: a whole cluster on this machine. */
+@Command(
+        name = "up",
+        description = {
+            "Start a cluster on this machine, for development and tests.",
+            "Each node is a separate operator process with its own engine. The command restarts an"
+                    + " operator that exits. On Ctrl-C or SIGTERM, it stops the followers and then the"
+                    + " leader. The data remains in the directory for the next start."
+        },
+        exitCodeList = {
+            ExitCodes.Help.USAGE,
+            ExitCodes.Help.CANNOT_START,
+            ExitCodes.Help.NOT_READY,
+            ExitCodes.Help.SIGNAL
+        })
+final class UpCommand implements Callable<Integer> {
+    private static final Duration EARLIER_OPERATORS = Duration.ofSeconds(45);
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "COUNT",
+            description = "The number of nodes, 1 to 9. Default: the number in --dir, or 3 for a new cluster.")
+    private Optional<Integer> nodes = Optional.empty();
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            defaultValue = "./shareddb-data",
+            showDefaultValue = Visibility.ALWAYS,
+            description = "The directory for the data of all nodes, the password and the cluster secret.")
+    private Path directory;
+
+    @Option(
+            names = "--client-port",
+            paramLabel = "PORT",
+            defaultValue = "3307",
+            showDefaultValue = Visibility.ALWAYS,
+            description = "The CLIENT_PORT of the first node. The other nodes use the following ports.")
+    private int mysqlPort;
+
+    @Option(
+            names = "--admin-port",
+            paramLabel = "PORT",
+            defaultValue = "8008",
+            showDefaultValue = Visibility.ALWAYS,
+            description = "The ADMIN_PORT of the first node. The other nodes use the following ports.")
+    private int uiPort;
+
+    @Option(
+            names = "--cluster-port",
+            paramLabel = "PORT",
+            defaultValue = "7071",
+            showDefaultValue = Visibility.ALWAYS,
+            description = "The CLUSTER_PORT of the first node. The other nodes use the following ports.")
+    private int apiPort;
+
+    @Option(
+            names = "--password",
+            paramLabel = "PASSWORD",
+            defaultValue = "",
+            description = "The password of root (DB_INIT_PASS). Default: the content of DIR/password, which the"
+                    + " first start generates.")
+    private String password;
+
+    @Option(
+            names = "--database",
+            paramLabel = "NAME",
+            description = "A database to create at the first start (INIT_DB_NAME).")
+    private Optional<String> database = Optional.empty();
+
+    @Option(
+            names = "--engine-binary",
+            paramLabel = "PATH",
+            description = "The mariadbd or mysqld program to run (ENGINE_BINARY). Default: the packaged MariaDB,"
+                    + " or else an installed engine.")
+    private Optional<Path> engineBinary = Optional.empty();
+
+    @Option(
+            names = "--set",
+            paramLabel = "NAME=VALUE",
+            description = "A setting for all nodes, such as READ_CONSISTENCY=strong. You can repeat this option.")
+    private Map<String, String> common = Map.of();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "180",
+            showDefaultValue = Visibility.ALWAYS,
+            description = "The time to wait for the cluster to become ready.")
+    private int timeoutSeconds;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Terminal terminal = Terminal.of(spec);
+        long began = System.nanoTime();
+        Path home = directory.toAbsolutePath().normalize();
+        Preflight.checkWritable(home);
+        PidFile lock = take(home);
+        try (lock) {
+            ClusterPlan plan = plan(home);
+            awaitEarlierOperators(plan.nodes(), terminal);
+            Preflight.checkPorts(plan.nodes());
+            Password secret = PasswordFile.of(home, password);
+            ClusterSecretFile.findOrMake(home);
+            checkEngine(
+                    NodeConfig.read(Map.of(), plan.settings(plan.nodes().get(0), secret.text()))
+                            .engine(),
+                    terminal);
+            terminal.print(
+                    "Starting " + plan.nodes().size() + (plan.nodes().size() == 1 ? " node in " : " nodes in ") + home);
+            if (secret.generated()) {
+                terminal.print("Password of root: " + secret.text() + "   (saved in " + home.resolve("password") + ")");
+            }
+            run(plan, secret, terminal, began);
+            return ExitCodes.OK;
+        }
+    }
+
+    /** Fails before any node starts if the machine has no engine, and reports the use of an installed one. */
+    private static void checkEngine(EngineConfig config, Terminal terminal) {
+        if (config.binary().isEmpty() && config.external().isEmpty()) {
+            LoggingSetup.apply(new LoggingConfig(Optional.empty(), "ERROR", false));
+            EngineBinaries engine = Distribution.current().defaultEngine(config);
+            if (!engine.server().startsWith(config.cache().toAbsolutePath())) {
+                terminal.print("Using the installed " + engine.describe() + " at " + engine.server());
+            }
+        }
+    }
+
+    private static PidFile take(Path home) throws IOException {
+        try {
+            return PidFile.take(home.resolve("up.pid"));
+        } catch (DirectoryInUseException e) {
+            throw new CommandException(ExitCodes.CANNOT_START, "--dir: " + e.getMessage());
+        }
+    }
+
+    private ClusterPlan plan(Path home) {
+        int present = Preflight.nodesIn(home);
+        int count = nodes.orElse(present == 0 ? 3 : present);
+        if (count < 1 || count > 9 || (present > 0 && count != present)) {
+            String expected = present > 0 ? present + ", the number of nodes in " + home : "1 to 9";
+            throw new CommandException(ExitCodes.USAGE, "--nodes: " + count + " (expected: " + expected + ")");
+        }
+        Optional<Path> binary = engineBinary.map(path -> path.toAbsolutePath().normalize());
+        if (binary.isPresent() && !Files.isExecutable(binary.get())) {
+            throw new CommandException(
+                    ExitCodes.CANNOT_START,
+                    "--engine-binary: " + binary.get() + " (expected: a program that can be executed)");
+        }
+        Map<Setting, String> settings = commonSettings();
+        binary.ifPresent(path -> settings.put(Setting.ENGINE_BINARY, path.toString()));
+        database.ifPresent(name -> settings.put(Setting.INIT_DB_NAME, name));
+        return new ClusterPlan(home, ClusterPlan.nodes(home, count, mysqlPort, uiPort, apiPort), settings);
+    }
+
+    private Map<Setting, String> commonSettings() {
+        Map<Setting, String> settings = new EnumMap<>(Setting.class);
+        common.forEach((name, value) -> {
+            Setting setting = Setting.ofVariable(name)
+                    .orElseThrow(() -> new CommandException(
+                            ExitCodes.USAGE,
+                            "--set: " + name + " (expected: a setting of docs/reference/settings.md)"));
+            if (!ClusterPlan.common(setting)) {
+                throw new CommandException(
+                        ExitCodes.USAGE, "--set: " + name + " (expected: a setting that is the same on all nodes)");
+            }
+            settings.put(setting, value);
+        });
+        return settings;
+    }
+
+    /** After a kill of {@code up} its operators stop by themselves, which takes a moment. */
+    private static void awaitEarlierOperators(List<NodePlan> nodes, Terminal terminal) throws InterruptedException {
+        long began = System.nanoTime();
+        List<String> live = Preflight.liveOperators(nodes);
+        if (!live.isEmpty()) {
+            terminal.print("Waiting for the operators of an earlier start to exit: " + String.join(", ", live));
+        }
+        while (!live.isEmpty()) {
+            if (System.nanoTime() - began > EARLIER_OPERATORS.toNanos()) {
+                throw new CommandException(
+                        ExitCodes.CANNOT_START,
+                        "--dir: operators of an earlier start are still running: " + String.join(", ", live)
+                                + ". Stop them first.");
+            }
+            TimeUnit.MILLISECONDS.sleep(200);
+            live = Preflight.liveOperators(nodes);
+        }
+    }
+
+    private void run(ClusterPlan plan, Password secret, Terminal terminal, long began) throws InterruptedException {
+        NodeProbe probe = new NodeProbe();
+        Distribution distribution = Distribution.current();
+        Supervisor supervisor = new Supervisor(
+                plan.nodes().stream()
+                        .map(node -> new OperatorProcess(node, plan.settings(node, secret.text()), distribution))
+                        .toList(),
+                terminal,
+                probe);
+        Thread hook = new Thread(() -> stop(supervisor, terminal), "stop");
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            supervisor.start();
+            JsonNode cluster = new StartProgress(plan.nodes(), probe, terminal)
+                    .await(supervisor, Duration.ofSeconds(timeoutSeconds));
+            terminal.print("");
+            terminal.print(ClusterSummary.of(cluster, terminal));
+            terminal.print("");
+            terminal.print(String.format(
+                    java.util.Locale.ROOT,
+                    "Ready after %.1f s. Press Ctrl-C to stop the cluster. Connect to any node:",
+                    (System.nanoTime() - began) / 1e9));
+            terminal.print("  mariadb -h " + ClusterPlan.HOST + " -P "
+                    + plan.nodes().get(0).mysqlPort() + " -u root -p\"$(cat '"
+                    + plan.directory().resolve("password") + "')\"");
+            terminal.print("That file contains the initial password. If you changed the password and lost it, run:"
+                    + " shareddb account reset-password --dir '" + plan.directory() + "'");
+            new CountDownLatch(1).await(); // until a signal ends this process
+        } catch (CommandException e) {
+            supervisor.stop();
+            throw e;
+        }
+    }
+
+    private static void stop(Supervisor supervisor, Terminal terminal) {
+        try {
+            terminal.event("stopping the followers, then the leader");
+            supervisor.stop();
+            terminal.event("stopped");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,320 @@
+package io.shareddb.launcher.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.launcher.client.ApiRequest;
+import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.terminal.Column;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Figures;
+import io.shareddb.launcher.terminal.Output;
+import io.shareddb.protocol.auth.Digests;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.http.HttpRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.security.DigestInputStream;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands of {@code shareddb backup}. */
+final class BackupCommands {
+    private static final String ALL = "/v1/backups";
+    private static final String WHICH = "The ID of the backup, or its name if the name is unique.";
+    private static final List<Column> COLUMNS = List.of(
+            Column.of("ID", "/id"),
+            Column.of("NAME", "/name"),
+            Column.of("CREATED", "/at").as(Figures::time),
+            Column.of("SEQ", "/seq"),
+            Column.of("SIZE", "/bytes").as(Figures::bytes),
+            Column.of("VERIFIED", "/verification/state"),
+            Column.of("LOCATIONS", "/locations").as(BackupCommands::joined));
+
+    private BackupCommands() {}
+
+    static CommandLine group() {
+        return CommandGroup.of(
+                "backup",
+                "Create, verify, transfer and schedule backups.",
+                new Listing(),
+                new Create(),
+                new Verify(),
+                new Delete(),
+                new Download(),
+                new Upload(),
+                new Schedule());
+    }
+
+    static String path(String backup) {
+        return ALL + "/" + ApiRequest.encode(backup);
+    }
+
+    /** Describes the range of point-in-time recovery, the last backup and the next one. */
+    static String summary(JsonNode overview) {
+        JsonNode coverage = overview.path("coverage");
+        JsonNode next = overview.at("/schedule/next");
+        return (coverage.isObject()
+                        ? "Point-in-time recovery is possible back to " + Figures.time(coverage.path("from"))
+                                + " (transaction " + coverage.path("fromSeq").asText() + ")."
+                        : "Point-in-time recovery is not available: it needs a backup within the transaction history.")
+                + overview.path("items")
+                        .valueStream()
+                        .filter(item -> item.hasNonNull("seq"))
+                        .findFirst()
+                        .map(last -> " Last backup: " + Figures.time(last.path("at")) + ".")
+                        .orElse(" No reachable node has a backup of this cluster.")
+                + (next.isTextual()
+                        ? " Next backup: " + Figures.time(next) + "."
+                        : " No backup is scheduled (BACKUP_AT is off).");
+    }
+
+    private static String joined(JsonNode texts) {
+        return texts.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
+    }
+
+    private static String verified(JsonNode backup) {
+        return (backup.path("id").asText() + " is verified. "
+                        + backup.at("/verification/reason").asText(""))
+                .strip();
+    }
+
+    /** {@code shareddb backup list}. */
+    @Command(name = "list", description = "List the backups on all nodes and in the bucket.")
+    static final class Listing extends ClusterCommand {
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            JsonNode answer = cluster.call(ApiRequest.get(ALL));
+            output.list(answer, answer.path("items"), COLUMNS);
+            if (output.forPeople()) {
+                output.terminal().print(System.lineSeparator() + summary(answer));
+                answer.path("warnings").forEach(warning -> output.terminal().print(warning.asText()));
+            }
+            return ExitCodes.OK;
+        }
+    }
+
+    /** {@code shareddb backup create}. */
+    @Command(name = "create", description = "Back up all databases without blocking writes.")
+    static final class Create extends ChangeCommand {
+        @Option(names = "--name", paramLabel = "NAME", description = "A name for the backup.")
+        private String name = "";
+
+        @Option(
+                names = "--node",
+                paramLabel = "NODE",
+                description = "The node that creates and stores the backup. Default: a follower.")
+        private String node = "";
+
+        @Option(names = "--verify", description = "Verify the new backup in a scratch engine.")
+        private boolean verify;
+
+        @Override
+        ApiRequest request() {
+            return ApiRequest.change("POST", ALL, Map.of("name", name, "node", node, "verify", verify));
+        }
+
+        @Override
+        boolean isLong() {
+            return true;
+        }
+
+        @Override
+        String sentence(JsonNode backup) {
+            return backup.path("id").asText() + " contains the data up to transaction "
+                    + backup.path("seq").asText() + ": " + Figures.bytes(backup.path("bytes")) + " on "
+                    + joined(backup.path("locations"));
+        }
+    }
+
+    /** {@code shareddb backup verify}. */
+    @Command(name = "verify", description = "Verify the rows and checksums of a backup in a scratch engine.")
+    static final class Verify extends ChangeCommand {
+        @Parameters(paramLabel = "BACKUP", description = WHICH)
+        private String backup = "";
+
+        @Override
+        ApiRequest request() {
+            return ApiRequest.change("POST", path(backup) + "/verify", null);
+        }
+
+        @Override
+        boolean isLong() {
+            return true;
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return verified(result);
+        }
+    }
+
+    /** {@code shareddb backup delete}. */
+    @Command(name = "delete", description = "Delete a backup from its node and from the bucket.")
+    static final class Delete extends ChangeCommand {
+        @Parameters(paramLabel = "BACKUP", description = WHICH)
+        private String backup = "";
+
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
+        @Override
+        ApiRequest request() {
+            return ApiRequest.change("DELETE", path(backup), null);
+        }
+
+        @Override
+        void confirm(Output output) {
+            confirmation.ask(output, "This permanently deletes the backup " + backup + ".");
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return backup + " is deleted";
+        }
+    }
+
+    /** {@code shareddb backup download}. */
+    @Command(
+            name = "download",
+            description = {"Download the file of a backup.", "Run the command again to resume an interrupted download."
+            })
+    static final class Download extends ClusterCommand {
+        @Parameters(paramLabel = "BACKUP", description = WHICH)
+        private String backup = "";
+
+        @Option(
+                names = "--to",
+                paramLabel = "PATH",
+                description = "The target file or directory. Default: the current directory.")
+        private Path to = Path.of("");
+
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
+            JsonNode manifest = cluster.call(ApiRequest.get(path(backup)));
+            Path target = Files.isDirectory(to)
+                    ? to.resolve(Path.of(manifest.path("file").asText()).getFileName())
+                    : to;
+            Path part = Path.of(target + ".part");
+            if (Files.notExists(part)) {
+                Files.move(
+                        Files.createTempFile(part.toAbsolutePath().getParent(), "", ""),
+                        part); // readable only by its owner
+            }
+            if (Files.size(part) < manifest.path("bytes").asLong()) {
+                try (InputStream in = cluster.stream(ApiRequest.get(path(backup) + "/file")
+                                .header("Range", "bytes=" + Files.size(part) + "-"));
+                        OutputStream out = Files.newOutputStream(part, StandardOpenOption.APPEND)) {
+                    in.transferTo(out);
+                }
+            }
+            if (!sha256(part).equals(manifest.path("sha256").asText())) {
+                Files.delete(part);
+                throw new IOException(
+                        "the downloaded file does not match the backup's checksum and was deleted. Run the"
+                                + " command again.");
+            }
+            Files.move(part, target, StandardCopyOption.REPLACE_EXISTING);
+            output.answer(manifest, target.toString());
+            return ExitCodes.OK;
+        }
+
+        private static String sha256(Path file) throws IOException {
+            try (DigestInputStream in = new DigestInputStream(Files.newInputStream(file), Digests.newSha256())) {
+                in.transferTo(OutputStream.nullOutputStream());
+                return HexFormat.of().formatHex(in.getMessageDigest().digest());
+            }
+        }
+    }
+
+    /** {@code shareddb backup upload}. */
+    @Command(
+            name = "upload",
+            description = {
+                "Upload an SQL dump as a backup.",
+                "The node verifies the dump in a scratch engine. The data of the cluster does not"
+                        + " change until you run 'shareddb cluster restore'."
+            })
+    static final class Upload extends ChangeCommand {
+        @Parameters(
+                paramLabel = "FILE",
+                description = "The SQL dump. It may be compressed with gzip and encrypted with gpg.")
+        private Path file = Path.of("");
+
+        @Option(
+                names = "--database",
+                paramLabel = "NAME",
+                description = "The database for a dump that has no USE statement.")
+        private @Nullable String database;
+
+        @Override
+        ApiRequest request() {
+            try {
+                return ApiRequest.change("POST", ALL + "/upload", HttpRequest.BodyPublishers.ofFile(file))
+                        .with("name", file.getFileName())
+                        .with("database", database)
+                        .within(Duration.ofDays(1));
+            } catch (FileNotFoundException e) {
+                throw new CommandException(ExitCodes.USAGE, file + " (expected: a readable file)");
+            }
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return verified(result);
+        }
+    }
+
+    /** {@code shareddb backup schedule}. */
+    @Command(name = "schedule", description = "Change the backup schedule and the retention.")
+    static final class Schedule extends ChangeCommand {
+        @Option(
+                names = "--at",
+                paramLabel = "TIMES",
+                description = "The times of day in UTC, such as 03:00 or 03:00,15:00, or off.")
+        private Optional<String> at = Optional.empty();
+
+        @Option(names = "--keep", paramLabel = "COUNT", description = "The number of scheduled backups to keep.")
+        private Optional<Integer> keep = Optional.empty();
+
+        @Option(
+                names = "--verify",
+                arity = "0..1",
+                fallbackValue = "true",
+                paramLabel = "BOOLEAN",
+                description = "Whether to verify each scheduled backup.")
+        private Optional<Boolean> verify = Optional.empty();
+
+        @Override
+        ApiRequest request() {
+            Map<String, Object> body = new HashMap<>();
+            at.ifPresent(value -> body.put("at", value));
+            keep.ifPresent(value -> body.put("keep", value));
+            verify.ifPresent(value -> body.put("verify", value));
+            if (body.isEmpty()) {
+                throw new CommandException(ExitCodes.USAGE, "no option was given (expected: --at, --keep or --verify)");
+            }
+            return ApiRequest.change("PUT", ALL + "/schedule", body);
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return "The backup schedule is saved.";
+        }
+    }
+}

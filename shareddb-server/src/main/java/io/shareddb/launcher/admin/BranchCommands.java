@@ -1,0 +1,138 @@
+package io.shareddb.launcher.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.launcher.client.ApiRequest;
+import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.terminal.Column;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Figures;
+import io.shareddb.launcher.terminal.Output;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands of {@code shareddb branch}. */
+final class BranchCommands {
+    private static final String ALL = "/v1/branches";
+    private static final List<Column> COLUMNS = List.of(
+            Column.of("ID", "/id"),
+            Column.of("NODE", "/node"),
+            Column.of("SEQ", "/seq"),
+            Column.of("PORT", "/port"),
+            Column.of("USER", "/user"),
+            Column.of("PASSWORD", "/password"),
+            Column.of("EXPIRES", "/expiresAt").as(Figures::time));
+
+    private BranchCommands() {}
+
+    static CommandLine group() {
+        return CommandGroup.of(
+                "branch", "Run temporary, writable copies of the database.", new Create(), new Listing(), new Delete());
+    }
+
+    /** {@code shareddb branch create}. */
+    @Command(
+            name = "create",
+            description = {
+                "Start a branch: a scratch engine with a writable copy of the data.",
+                "The branch listens on the loopback address of the node that answers. Changes in the"
+                        + " branch do not affect the cluster."
+            })
+    static final class Create extends ClusterCommand {
+        @Option(
+                names = "--at",
+                paramLabel = "SEQ|TIME|BACKUP",
+                description = "The transaction, time or backup to copy. Default: the current state.")
+        private @Nullable String at;
+
+        @Option(
+                names = "--for",
+                paramLabel = "PERIOD",
+                description = "The lifetime of the branch, such as 30m, 2h or 7d. Default: 1h.")
+        private String life = "1h";
+
+        @Option(names = "--wait", description = "Has no effect, because this command always waits.")
+        private boolean unusedWait;
+
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            if (!life.matches("\\d{1,7}[smhd]")) {
+                throw new CommandException(
+                        ExitCodes.USAGE, "--for: " + life + " (expected: a period such as 30m, 2h or 7d)");
+            }
+            Map<String, Object> body = new HashMap<>();
+            body.put("at", at == null ? null : Figures.withZone(at));
+            body.put(
+                    "seconds",
+                    Duration.parse((life.endsWith("d") ? "P" : "PT") + life).toSeconds());
+            JsonNode started =
+                    cluster.call(ApiRequest.change("POST", ALL, body)).path("operation");
+            JsonNode id = new OperationWatch(cluster, output.terminal())
+                    .awaitDone(started)
+                    .at("/result/id");
+            JsonNode branch = cluster.call(ApiRequest.get(ALL))
+                    .path("items")
+                    .valueStream()
+                    .filter(item -> item.path("id").equals(id))
+                    .findFirst()
+                    .orElseThrow(() -> new CommandException(
+                            ExitCodes.FAILED, id.asText() + " has already expired or was deleted"));
+            output.answer(
+                    branch,
+                    "%s runs on %s until %s:%n  mysql -h %s -P %s -u %s -p%s"
+                            .formatted(
+                                    id.asText(),
+                                    branch.path("node").asText(),
+                                    Figures.time(branch.path("expiresAt")),
+                                    branch.path("host").asText(),
+                                    branch.path("port"),
+                                    branch.path("user").asText(),
+                                    branch.path("password").asText()));
+            return ExitCodes.OK;
+        }
+    }
+
+    /** {@code shareddb branch list}. */
+    @Command(name = "list", description = "List the branches of the node that answers.")
+    static final class Listing extends ClusterCommand {
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            JsonNode answer = cluster.call(ApiRequest.get(ALL));
+            output.list(answer, answer.path("items"), COLUMNS);
+            return ExitCodes.OK;
+        }
+    }
+
+    /** {@code shareddb branch delete}. */
+    @Command(name = "delete", description = "Stop a branch and delete its data.")
+    static final class Delete extends ChangeCommand {
+        @Parameters(paramLabel = "ID", description = "The ID from 'shareddb branch list'.")
+        private String id = "";
+
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
+        @Override
+        ApiRequest request() {
+            return ApiRequest.change("DELETE", ALL + "/" + ApiRequest.encode(id), null);
+        }
+
+        @Override
+        void confirm(Output output) {
+            confirmation.ask(output, "This permanently deletes all data in the branch " + id + ".");
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return id + " is deleted";
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.shareddb.launcher.admin;
+
+import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.client.NodeAddress;
+import io.shareddb.launcher.client.Profile;
+import io.shareddb.launcher.client.TrustedCertificates;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Terminal;
+import io.shareddb.node.config.Setting;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Selects the cluster and the credentials. Options override variables, and variables override the profile. */
+final class ConnectionOptions {
+
+    @Option(
+            names = "--url",
+            paramLabel = "URL",
+            split = ",",
+            description = "The admin URL of a node. With several URLs, the command uses the first node that"
+                    + " answers. Default: $SHAREDDB_URL, or else http://127.0.0.1 with $ADMIN_PORT or port" + " 8008.")
+    private List<String> urls = List.of();
+
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            description = "A file with connection options, given as a path or as the NAME in"
+                    + " ~/.config/shareddb/NAME.properties. Default: $SHAREDDB_PROFILE.")
+    private @Nullable String profile;
+
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            description = "An API token. Prefer $SHAREDDB_TOKEN, because other users of this machine can see"
+                    + " command lines.")
+    private @Nullable String token;
+
+    @Option(
+            names = "--user",
+            paramLabel = "USER",
+            description = "A database account. The command reads the password from $SHAREDDB_PASSWORD or prompts"
+                    + " for it. Default: $SHAREDDB_USER.")
+    private @Nullable String user;
+
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description = "A PEM file with the certificate authority of the nodes, or with their self-signed"
+                    + " certificates.")
+    private @Nullable Path ca;
+
+    ManagementClient open(Terminal terminal) throws IOException {
+        try {
+            Map<String, String> variables = System.getenv();
+            Profile saved = profile(variables);
+            Path trusted = ca == null ? saved.value("ca").map(Path::of).orElse(null) : ca;
+            Optional<SSLContext> tls =
+                    trusted == null ? Optional.empty() : Optional.of(TrustedCertificates.read(trusted));
+            return new ManagementClient(nodes(variables, saved, terminal), tls);
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(ExitCodes.USAGE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Profile profile(Map<String, String> variables) throws IOException {
+        String name = profile == null ? variables.getOrDefault("SHAREDDB_PROFILE", "") : profile;
+        if (name.isEmpty()) {
+            return Profile.NONE;
+        }
+        return Profile.read(
+                name.contains("/")
+                        ? Path.of(name)
+                        : Path.of(System.getProperty("user.home"), ".config", "shareddb", name + ".properties"));
+    }
+
+    List<NodeAddress> nodes(Map<String, String> variables, Profile saved, Terminal terminal) {
+        String authorization = authorization(variables, saved, terminal);
+        List<String> given = urls;
+        if (given.isEmpty()) {
+            String text = Optional.ofNullable(variables.get("SHAREDDB_URL"))
+                    .filter(url -> !url.isBlank())
+                    .or(() -> saved.value("url"))
+                    .orElseGet(() -> localUrl(variables));
+            given = List.of(text.split(","));
+        }
+        return given.stream()
+                .map(url -> new NodeAddress(url.strip(), authorization))
+                .toList();
+    }
+
+    /** Returns the URL of the local node. In a container, commands have the same variables as the node. */
+    private static String localUrl(Map<String, String> variables) {
+        String port = Stream.of(Setting.PREFIX + Setting.ADMIN_PORT, Setting.ADMIN_PORT.name())
+                .map(name -> variables.getOrDefault(name, "").strip())
+                .filter(value -> value.matches("[0-9]{1,5}")) // Kubernetes may set such a variable to tcp://HOST:PORT
+                .findFirst()
+                .orElse(Setting.ADMIN_PORT.defaultText());
+        return "http://127.0.0.1:" + port;
+    }
+
+    /** Returns an empty string without credentials. The client then tries the local token of the node. */
+    private String authorization(Map<String, String> variables, Profile saved, Terminal terminal) {
+        if (token != null) {
+            return NodeAddress.token(token);
+        }
+        if (user != null) {
+            return NodeAddress.password(user, password(user, variables.get("SHAREDDB_PASSWORD"), terminal));
+        }
+        String known = variables.getOrDefault("SHAREDDB_TOKEN", "");
+        if (!known.isEmpty()) {
+            return NodeAddress.token(known);
+        }
+        String name = variables.getOrDefault("SHAREDDB_USER", "");
+        if (!name.isEmpty()) {
+            return NodeAddress.password(name, password(name, variables.get("SHAREDDB_PASSWORD"), terminal));
+        }
+        return saved.value("token")
+                .map(NodeAddress::token)
+                .or(() -> saved.value("user")
+                        .map(account -> NodeAddress.password(
+                                account,
+                                password(account, saved.value("password").orElse(null), terminal))))
+                .orElse("");
+    }
+
+    private static String password(String user, @Nullable String given, Terminal terminal) {
+        return given != null
+                ? given
+                : terminal.password("Password for " + user + ": ")
+                        .orElseThrow(() -> new CommandException(
+                                ExitCodes.USAGE,
+                                "SHAREDDB_PASSWORD: not set (expected: the password of " + user
+                                        + ", because there is no terminal for a prompt)"));
+    }
+}

@@ -1,0 +1,49 @@
+package io.shareddb.launcher.admin;
+
+import java.util.List;
+import picocli.CommandLine;
+
+/** Registers the commands of this package. */
+public final class ManagementCommands {
+    private ManagementCommands() {}
+
+    /**
+     * Adds the commands to {@code shareddb}.
+     *
+     * @param recover the last verb of {@code cluster}, which works on local files instead of the API
+     */
+    public static void addTo(CommandLine shareddb, CommandLine recover) {
+        List.of(
+                        new StatusCommand(),
+                        // SQL may begin with a comment, which looks like an option.
+                        new CommandLine(new QueryCommand()).setUnmatchedOptionsArePositionalParams(true),
+                        CommandGroup.of(
+                                "cluster",
+                                "Change the leader, check, restore or recover the cluster.",
+                                new SwitchoverCommand(),
+                                new CheckCommand(),
+                                new RestoreCommand(),
+                                recover),
+                        NodeCommands.group(),
+                        SettingCommands.group(),
+                        OperationCommands.group(),
+                        CommandGroup.of("event", "List the events of the cluster.", new EventsCommand()),
+                        CommandGroup.of(
+                                "session",
+                                "List and kill the sessions of database clients.",
+                                new SessionsCommand(),
+                                new KillCommand()),
+                        CommandGroup.of(
+                                "statement", "Find the statements that take the most time.", new StatementsCommand()),
+                        TransactionCommands.group(),
+                        CommandGroup.of("change", "Read the change stream.", new ChangeStreamCommand()),
+                        BranchCommands.group(),
+                        BackupCommands.group(),
+                        AuditCommands.group(),
+                        SecretCommands.group(),
+                        TokenCommands.group(),
+                        new SupportBundleCommand(),
+                        new CompletionCommand())
+                .forEach(shareddb::addSubcommand);
+    }
+}

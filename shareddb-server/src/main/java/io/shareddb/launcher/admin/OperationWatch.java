@@ -1,0 +1,89 @@
+package io.shareddb.launcher.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.launcher.client.ApiException;
+import io.shareddb.launcher.client.ApiRequest;
+import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.client.UnreachableException;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Progress;
+import io.shareddb.launcher.terminal.Terminal;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/** Polls an operation until it ends, also across a failover. Not thread-safe. */
+final class OperationWatch {
+    private static final long POLL_MILLIS = 250;
+    private static final Duration SILENCE = Duration.ofSeconds(60);
+
+    private final ManagementClient cluster;
+    private final Terminal terminal;
+
+    OperationWatch(ManagementClient cluster, Terminal terminal) {
+        this.cluster = cluster;
+        this.terminal = terminal;
+    }
+
+    /**
+     * Blocks until the operation has succeeded.
+     *
+     * @return the finished operation
+     * @throws CommandException if the operation failed or was cancelled, or its state is unknown
+     */
+    JsonNode awaitDone(JsonNode started) throws InterruptedException {
+        Progress progress = new Progress(terminal);
+        JsonNode operation = started;
+        String id = started.path("id").asText();
+        long seen = System.nanoTime();
+        try {
+            while (operation.path("state").asText().equals("running")) {
+                progress.show(
+                        operation.path("percent").asInt(-1),
+                        operation.path("phase").asText(),
+                        operation.path("secondsLeft").asDouble());
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                try {
+                    operation = poll(id);
+                    seen = System.nanoTime();
+                } catch (UnreachableException | ApiException e) {
+                    if (System.nanoTime() - seen > SILENCE.toNanos()) {
+                        throw new CommandException(
+                                ExitCodes.FAILED,
+                                "cannot get the state of operation " + id + ", which may still be running: "
+                                        + e.getMessage());
+                    }
+                }
+            }
+        } finally {
+            progress.end();
+        }
+        return result(operation);
+    }
+
+    private JsonNode poll(String id) throws InterruptedException {
+        JsonNode answer = cluster.call(ApiRequest.get("/v1/operations/" + ApiRequest.encode(id)));
+        return answer.path("operation").isObject() ? answer.path("operation") : answer;
+    }
+
+    private static JsonNode result(JsonNode operation) {
+        String title = operation.path("title").asText();
+        switch (operation.path("state").asText()) {
+            case "done" -> {
+                return operation;
+            }
+            case "cancelled" -> throw new CommandException(ExitCodes.REFUSED, title + " was cancelled");
+            default -> {
+                JsonNode problem = operation.path("problem");
+                boolean late = problem.path("code").asText().equals("not-leading");
+                throw new CommandException(
+                        late
+                                ? ExitCodes.NOT_READY
+                                : ClusterCommand.exitCode(problem.path("status").asInt(500)),
+                        title + " failed: "
+                                + problem.path("detail")
+                                        .asText(operation.path("phase").asText()));
+            }
+        }
+    }
+}

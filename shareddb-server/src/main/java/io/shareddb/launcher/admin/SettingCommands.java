@@ -1,0 +1,150 @@
+package io.shareddb.launcher.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.launcher.client.ApiRequest;
+import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.terminal.Column;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Figures;
+import io.shareddb.launcher.terminal.Output;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The commands of {@code shareddb setting}. */
+final class SettingCommands {
+    private static final List<Column> COLUMNS = List.of(
+            Column.of("SETTING", "/name"),
+            Column.of("VALUE", "/value"),
+            Column.of("DEFAULT", "/default"),
+            Column.of("SOURCE", "/source"),
+            Column.of("NEEDS RESTART", "/restart").as(Figures::yes),
+            Column.of("DESCRIPTION", "/description"));
+
+    private SettingCommands() {}
+
+    static CommandLine group() {
+        return CommandGroup.of(
+                "setting",
+                "List and change the settings of a running cluster.",
+                new Listing(),
+                new Set(),
+                new Reset(),
+                new Access(),
+                new CheckAddress());
+    }
+
+    private static List<JsonNode> settings(JsonNode answer) {
+        List<JsonNode> settings = new ArrayList<>();
+        answer.path("groups").forEach(group -> group.path("settings").forEach(settings::add));
+        return settings;
+    }
+
+    /** {@code shareddb setting list}. */
+    @Command(name = "list", description = "List the settings with their values and sources.")
+    static final class Listing extends ClusterCommand {
+        @Parameters(arity = "0..1", paramLabel = "SETTING", description = "List only the setting with this name.")
+        private @Nullable String name;
+
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            JsonNode answer = cluster.call(ApiRequest.get("/v1/settings"));
+            if (name == null) {
+                output.list(answer, settings(answer), COLUMNS);
+                return ExitCodes.OK;
+            }
+            JsonNode found = settings(answer).stream()
+                    .filter(setting -> setting.path("name").asText().equalsIgnoreCase(name))
+                    .findFirst()
+                    .orElseThrow(() -> new CommandException(
+                            ExitCodes.REFUSED, name + " (expected: a name from 'shareddb setting list')"));
+            output.list(found, List.of(found), COLUMNS);
+            return ExitCodes.OK;
+        }
+    }
+
+    /** {@code shareddb setting set}. */
+    @Command(name = "set", description = "Change settings on all nodes without a restart.")
+    static final class Set extends ChangeCommand {
+        @Parameters(arity = "1..*", paramLabel = "SETTING=VALUE", description = "The settings and their new values.")
+        private Map<String, String> values = new LinkedHashMap<>();
+
+        @Override
+        ApiRequest request() {
+            return ApiRequest.change("PATCH", "/v1/settings", values);
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return String.join(", ", values.keySet()) + (values.size() == 1 ? " is changed" : " are changed");
+        }
+    }
+
+    /** {@code shareddb setting reset}. */
+    @Command(name = "reset", description = "Reset settings to the values that each node was started with.")
+    static final class Reset extends ChangeCommand {
+        @Parameters(arity = "1..*", paramLabel = "SETTING", description = "The names of the settings.")
+        private List<String> names = List.of();
+
+        @Override
+        ApiRequest request() {
+            Map<String, @Nullable String> values = new HashMap<>();
+            names.forEach(name -> values.put(name, null));
+            return ApiRequest.change("PATCH", "/v1/settings", values);
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return String.join(", ", names) + (names.size() == 1 ? " is" : " are") + " reset";
+        }
+    }
+
+    /** {@code shareddb setting access}. */
+    @Command(name = "access", description = "List the addresses that may connect, and the certificates in use.")
+    static final class Access extends ClusterCommand {
+        private static final List<Column> RULES = List.of(
+                Column.of("ADDRESS", "/address"),
+                Column.of("PORTS", "/ports"),
+                Column.of("DESCRIPTION", "/description"));
+        private static final List<Column> CERTIFICATES = List.of(
+                Column.of("CERTIFICATE", "/name"),
+                Column.of("ISSUER", "/issuer"),
+                Column.of("EXPIRES", "/expires").as(Figures::time));
+
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            JsonNode answer = cluster.call(ApiRequest.get("/v1/access"));
+            output.list(answer, answer.path("rules"), RULES);
+            output.section(answer.path("certificates"), CERTIFICATES);
+            return ExitCodes.OK;
+        }
+    }
+
+    /** {@code shareddb setting check-address}. */
+    @Command(name = "check-address", description = "Show whether a client address may connect, and which rule applies.")
+    static final class CheckAddress extends ClusterCommand {
+        @Parameters(paramLabel = "ADDRESS", description = "An IP address, such as 10.0.4.31.")
+        private String address = "";
+
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            JsonNode answer = cluster.call(ApiRequest.get("/v1/access/check").with("address", address));
+            List<String> ports = new ArrayList<>();
+            answer.path("ports").forEach(port -> ports.add(port.asText()));
+            output.answer(
+                    answer,
+                    ports.isEmpty()
+                            ? address + " may not connect"
+                            : address + " may connect to " + String.join(", ", ports) + " because of the rule "
+                                    + answer.path("rule").asText());
+            return ports.isEmpty() ? ExitCodes.REFUSED : ExitCodes.OK;
+        }
+    }
+}

@@ -1,0 +1,14 @@
+package io.shareddb.launcher.admin;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+
+/** Reads the standard input of a command. */
+final class StandardInput {
+    private StandardInput() {}
+
+    /** Returns the whole input, decoded as UTF-8. */
+    static String text() throws IOException {
+        return new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,58 @@
+package io.shareddb.launcher.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.launcher.client.ApiRequest;
+import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.terminal.Column;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Figures;
+import io.shareddb.launcher.terminal.Output;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Option;
+
+/** {@code shareddb statement list}. */
+@Command(
+        name = "list",
+        description = {
+            "List the statements that took the most time in total.",
+            "Statements that differ only in their values count as one."
+        })
+final class StatementsCommand extends ClusterCommand {
+    private static final List<Column> KINDS = List.of(
+            Column.of("COUNT", "/count"),
+            Column.of("TOTAL", "/totalSeconds").as(Figures::seconds),
+            Column.of("P50", "/p50").as(Figures::millis),
+            Column.of("P99", "/p99").as(Figures::millis),
+            Column.of("ERRORS", "/errors"),
+            Column.of("DATABASE", "/database"),
+            Column.of("STATEMENT", "/text"));
+    private static final List<Column> SLOW = List.of(
+            Column.of("AT", "/at").as(Figures::time),
+            Column.of("DURATION", "/millis").as(Figures::millis),
+            Column.of("USER", "/user"),
+            Column.of("NODE", "/node"),
+            Column.of("ROWS READ", "/rowsRead"),
+            Column.of("REASON", "/reason"),
+            Column.of("STATEMENT", "/text"));
+
+    @Option(
+            names = "--since",
+            paramLabel = "PERIOD",
+            defaultValue = "1h",
+            showDefaultValue = Visibility.ALWAYS,
+            description = "The period to cover, such as 15m, 1h or 7d.")
+    private String since = "";
+
+    @Option(names = "--slow", description = "List individual slow statements instead.")
+    private boolean slow;
+
+    @Override
+    int run(ManagementClient cluster, Output output) throws InterruptedException {
+        JsonNode answer = cluster.call(
+                ApiRequest.get(slow ? "/v1/statements/slow" : "/v1/statements").with("range", since));
+        output.list(answer, answer.path("items"), slow ? SLOW : KINDS);
+        return ExitCodes.OK;
+    }
+}

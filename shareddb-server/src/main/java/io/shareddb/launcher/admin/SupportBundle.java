@@ -1,0 +1,96 @@
+package io.shareddb.launcher.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.shareddb.launcher.client.ApiException;
+import io.shareddb.launcher.client.ApiRequest;
+import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.client.UnreachableException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/** Writes the ZIP file of {@link SupportBundleCommand}, including a list of missing parts. Not thread-safe. */
+final class SupportBundle implements AutoCloseable {
+    private final ZipOutputStream zip;
+    private final ManagementClient cluster;
+    private final List<String> missing = new ArrayList<>();
+
+    /** @param out closed with this */
+    SupportBundle(OutputStream out, ManagementClient cluster) {
+        this.zip = new ZipOutputStream(out);
+        this.cluster = cluster;
+    }
+
+    /**
+     * Adds and returns the response for {@code path}. Returns a missing node if the response is an error.
+     *
+     * @throws UnreachableException if there is no answer
+     */
+    JsonNode add(String name, String path) throws IOException, InterruptedException {
+        try {
+            JsonNode answer = cluster.call(ApiRequest.get(path));
+            write(name, answer.toPrettyString());
+            return answer;
+        } catch (ApiException e) {
+            miss(name, String.valueOf(e.getMessage()));
+            return MissingNode.getInstance();
+        }
+    }
+
+    void addText(String name, String path) throws IOException, InterruptedException {
+        try (InputStream text = cluster.stream(ApiRequest.get(path).accepting("text/plain"))) {
+            write(name, new String(text.readAllBytes(), StandardCharsets.UTF_8));
+        } catch (ApiException e) {
+            miss(name, String.valueOf(e.getMessage()));
+        }
+    }
+
+    void addNode(String node) throws IOException, InterruptedException {
+        try {
+            JsonNode answer = cluster.call(ApiRequest.get("/v1/nodes/" + ApiRequest.encode(node) + "/diagnostics"));
+            Map<String, String> files = new HashMap<>();
+            answer.path("files")
+                    .properties()
+                    .forEach(file -> files.put(file.getKey(), file.getValue().asText()));
+            addFiles(node, files);
+        } catch (ApiException | UnreachableException e) {
+            miss(node, String.valueOf(e.getMessage()));
+        }
+    }
+
+    void addFiles(String node, Map<String, String> files) throws IOException {
+        for (Map.Entry<String, String> file : files.entrySet()) {
+            write(node + "/" + file.getKey(), file.getValue());
+        }
+    }
+
+    void miss(String what, String why) {
+        missing.add(what + " is missing: " + why);
+    }
+
+    List<String> missing() {
+        return missing;
+    }
+
+    private void write(String name, String text) throws IOException {
+        zip.putNextEntry(new ZipEntry(name));
+        zip.write(text.getBytes(StandardCharsets.UTF_8));
+        zip.closeEntry();
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (!missing.isEmpty()) {
+            write("missing.txt", String.join("\n", missing) + "\n");
+        }
+        zip.close();
+    }
+}

@@ -1,0 +1,207 @@
+package io.shareddb.launcher.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.shareddb.launcher.client.ApiRequest;
+import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.terminal.Column;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Figures;
+import io.shareddb.launcher.terminal.Output;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands of {@code shareddb transaction}. */
+final class TransactionCommands {
+    private static final List<Column> TRANSACTIONS = List.of(
+            Column.of("SEQ", "/seq"),
+            Column.of("AT", "/at").as(Figures::time),
+            Column.of("ACCOUNT", "/by"),
+            Column.of("ROWS", "/rows"),
+            Column.of("CHANGES", "/summary"));
+    private static final List<Column> ROWS = List.of(
+            Column.of("TABLE", "/table"),
+            Column.of("CHANGE", "/kind"),
+            Column.of("KEY", "/key"),
+            Column.of("COLUMN", "/column"),
+            Column.of("BEFORE", "/before"),
+            Column.of("AFTER", "/after"));
+
+    private static final List<Column> ROW_HISTORY =
+            Stream.concat(TRANSACTIONS.stream().limit(3), ROWS.stream().skip(1)).toList();
+
+    private TransactionCommands() {}
+
+    static CommandLine group() {
+        return CommandGroup.of(
+                "transaction",
+                "Search the transaction history, and undo a transaction.",
+                new Listing(),
+                new Show(),
+                new UndoCommand());
+    }
+
+    /** {@code shareddb transaction show}. */
+    @Command(name = "show", description = "Show the rows that a transaction changed, before and after.")
+    static final class Show extends ClusterCommand {
+        @Parameters(paramLabel = "SEQ", description = "The sequence number of the transaction.")
+        private String seq = "";
+
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            JsonNode transaction = cluster.call(ApiRequest.get("/v1/transactions/" + ApiRequest.encode(seq)));
+            output.list(transaction, values(transaction.path("changes")), ROWS);
+            return ExitCodes.OK;
+        }
+    }
+
+    /** {@code shareddb transaction list}. */
+    @Command(name = "list", description = "List the committed transactions, newest first.")
+    static final class Listing extends ClusterCommand {
+
+        @Option(
+                names = "--since",
+                paramLabel = "PERIOD|TIME",
+                description = "The start of the search: a period such as 15m or 7d, or a time.")
+        private String since = "";
+
+        @Option(
+                names = "--until",
+                paramLabel = "TIME",
+                description = "The end of the search, such as 2026-12-01T10:00:00Z.")
+        private String until = "";
+
+        @Option(
+                names = "--table",
+                paramLabel = "DATABASE.TABLE",
+                description = "List only transactions that changed this table.")
+        private String table = "";
+
+        @Option(
+                names = "--key",
+                paramLabel = "KEY",
+                description = "Show the history of the row in --table that has this primary key.")
+        private String key = "";
+
+        @Option(names = "--account", paramLabel = "NAME", description = "List only transactions of this account.")
+        private String account = "";
+
+        @Option(
+                names = "--kind",
+                paramLabel = "KIND",
+                description = "List only this kind of change: insert, update, delete or schema.")
+        private String kind = "";
+
+        @Option(
+                names = "--text",
+                paramLabel = "TEXT",
+                description = "Search for this text in statements, table names and GTIDs.")
+        private String text = "";
+
+        @Option(
+                names = "--before",
+                paramLabel = "SEQ",
+                description = "List only transactions with a lower sequence number.")
+        private String before = "";
+
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+
+            JsonNode page = cluster.call(search(before));
+            while (!page.path("complete").asBoolean(true) && page.path("items").isEmpty()) {
+                page = cluster.call(search(page.path("before").asText()));
+            }
+            ArrayNode shown = JsonNodeFactory.instance.arrayNode();
+            for (JsonNode item : page.path("items")) {
+                if (key.isEmpty()) {
+                    shown.add(heading(item)
+                            .put("rows", item.path("rows").asLong())
+                            .put("summary", summary(item)));
+                } else {
+                    values(item.path("changes"))
+                            .forEach(value -> shown.add(heading(item).<ObjectNode>setAll((ObjectNode) value)));
+                }
+            }
+            output.list(page, shown, key.isEmpty() ? TRANSACTIONS : ROW_HISTORY);
+            return ExitCodes.OK;
+        }
+
+        private ApiRequest search(String olderThan) {
+            boolean time = since.contains("T");
+            return ApiRequest.get("/v1/transactions")
+                    .with("range", time || since.isEmpty() ? null : since)
+                    .with("from", time ? since : null)
+                    .with("to", given(until))
+                    .with("table", given(table))
+                    .with("key", given(key))
+                    .with("account", given(account))
+                    .with("kind", given(kind))
+                    .with("text", given(text))
+                    .with("before", given(olderThan));
+        }
+    }
+
+    private static ObjectNode heading(JsonNode transaction) {
+        JsonNode origin = transaction.path("origin");
+        String by =
+                origin.path("account").asText() + "@" + origin.path("address").asText();
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("seq", transaction.path("seq").asText())
+                .put("at", transaction.path("at").asText())
+                .put("by", origin.isObject() ? by : "");
+    }
+
+    private static @Nullable String given(String option) {
+        return option.isEmpty() ? null : option;
+    }
+
+    /** Such as {@code shop.orders +1 ~2 -3}. */
+    private static String summary(JsonNode transaction) {
+        StringBuilder summary = new StringBuilder();
+        for (JsonNode changed : transaction.path("tables")) {
+            summary.append(summary.isEmpty() ? "" : ", ")
+                    .append(changed.path("name").asText());
+            count(summary, " +", changed.path("inserted").asLong());
+            count(summary, " ~", changed.path("updated").asLong());
+            count(summary, " -", changed.path("deleted").asLong());
+        }
+        return transaction.path("statement").isTextual()
+                ? transaction.path("statement").asText()
+                : summary.toString();
+    }
+
+    private static void count(StringBuilder summary, String sign, long rows) {
+        if (rows > 0) {
+            summary.append(sign).append(rows);
+        }
+    }
+
+    /** One line for each value that changed. */
+    private static ArrayNode values(JsonNode changes) {
+        ArrayNode values = JsonNodeFactory.instance.arrayNode();
+        for (JsonNode change : changes) {
+            for (int i = 0; i < change.path("columns").size(); i++) {
+                JsonNode old = change.path("before").path(i);
+                JsonNode now = change.path("after").path(i);
+                if (!old.equals(now)) {
+                    ObjectNode line = values.addObject()
+                            .put("table", change.path("table").asText())
+                            .put("kind", change.path("kind").asText())
+                            .put("key", change.path("key").asText())
+                            .put("column", change.path("columns").path(i).asText());
+                    line.set("before", old.isMissingNode() ? line.nullNode() : old);
+                    line.set("after", now.isMissingNode() ? line.nullNode() : now);
+                }
+            }
+        }
+        return values;
+    }
+}

@@ -1,0 +1,6 @@
+/** The commands that call the API of a cluster. Each command turns its options into a request and prints the response.
+ * Start at {@link io.shareddb.launcher.admin.ManagementCommands}. */
+@NullMarked
+package io.shareddb.launcher.admin;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,141 @@
+package io.shareddb.launcher.client;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.shareddb.api.access.LocalClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+
+/** Calls the API of a cluster, and tries the next node if one is unreachable. The client never repeats a change that
+ * a node may have received. Thread-safe. */
+public final class ManagementClient {
+    private static final Duration CONNECT = Duration.ofSeconds(3);
+
+    /** Exact: no number is rounded on its way from server to output. */
+    public static final JsonMapper JSON = JsonMapper.builder()
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .build();
+
+    private final List<NodeAddress> nodes;
+    private final HttpClient http;
+    private volatile int current; // of nodes; the one that answered last
+
+    /**
+     * Creates a client, which connects at the first request.
+     *
+     * @param nodes at least one; tried in this order
+     * @param tls the trusted certificates; empty for the trust store of the JVM
+     */
+    public ManagementClient(List<NodeAddress> nodes, Optional<SSLContext> tls) {
+        this.nodes = List.copyOf(nodes);
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().connectTimeout(CONNECT).version(HttpClient.Version.HTTP_1_1);
+        tls.ifPresent(builder::sslContext);
+        http = builder.build();
+    }
+
+    /**
+     * The answer; a missing node if it has no body.
+     *
+     * @throws ApiException if it is an error
+     * @throws UnreachableException if there is none
+     */
+    public JsonNode call(ApiRequest request) throws InterruptedException {
+        HttpResponse<String> answer = send(request, BodyHandlers.ofString(StandardCharsets.UTF_8));
+        if (answer.statusCode() >= 300) {
+            throw ApiException.of(answer.statusCode(), answer.body());
+        }
+        try {
+            return JSON.readTree(answer.body());
+        } catch (JsonProcessingException e) {
+            throw new UnreachableException(
+                    nodes.get(current) + " did not respond with JSON (expected: the ADMIN_PORT of a Shared DB node)",
+                    true);
+        }
+    }
+
+    /** The same as bytes while they arrive; the caller closes it. */
+    public InputStream stream(ApiRequest request) throws InterruptedException, IOException {
+        HttpResponse<InputStream> answer = send(request, BodyHandlers.ofInputStream());
+        if (answer.statusCode() >= 300) {
+            try (InputStream body = answer.body()) {
+                throw ApiException.of(answer.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        }
+        return answer.body();
+    }
+
+    /** The next request tries another node first. */
+    void preferNextNode() {
+        int failed = current;
+        current = (failed + 1) % nodes.size();
+    }
+
+    private <T> HttpResponse<T> send(ApiRequest request, HttpResponse.BodyHandler<T> handler)
+            throws InterruptedException {
+        StringJoiner problems = new StringJoiner(System.lineSeparator());
+        int first = current;
+        for (int tried = 0; tried < nodes.size(); tried++) {
+            int index = (first + tried) % nodes.size();
+            NodeAddress node = nodes.get(index);
+            try {
+                HttpResponse<T> answer = LocalClient.send(http, toHttp(request, node), handler);
+                current = index;
+                return answer;
+            } catch (IOException e) {
+                problems.add(ConnectionErrors.describe(node, request, e));
+                if (!request.repeatable() && mayHaveArrived(e)) {
+                    throw new UnreachableException(problems + " The change may still take effect.", true);
+                }
+            }
+        }
+        throw new UnreachableException(problems.toString(), false);
+    }
+
+    private static boolean mayHaveArrived(IOException failure) {
+        return !(failure instanceof ConnectException
+                || failure instanceof HttpConnectTimeoutException
+                || failure instanceof SSLException);
+    }
+
+    private static HttpRequest toHttp(ApiRequest request, NodeAddress node) {
+        HttpRequest.Builder http =
+                HttpRequest.newBuilder(URI.create(node.url() + request.path())).timeout(request.limit());
+        request.headers().forEach(http::header);
+        if (!node.authorization().isEmpty()) {
+            http.header("Authorization", node.authorization());
+        }
+        if (request.body() == null) {
+            return http.method(request.method(), BodyPublishers.noBody()).build();
+        }
+        if (request.body() instanceof HttpRequest.BodyPublisher file) {
+            return http.header("Content-Type", "application/octet-stream")
+                    .method(request.method(), file)
+                    .build();
+        }
+        try {
+            return http.header("Content-Type", "application/json")
+                    .method(request.method(), BodyPublishers.ofByteArray(JSON.writeValueAsBytes(request.body())))
+                    .build();
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(request.path() + ": cannot write the body as JSON", e);
+        }
+    }
+}

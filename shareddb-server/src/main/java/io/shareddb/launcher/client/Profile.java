@@ -1,0 +1,73 @@
+package io.shareddb.launcher.client;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * A file that says how a cluster is reached, as Java properties: {@code url}, {@code ca}, and {@code token} or
+ * {@code user} and {@code password}. Immutable.
+ *
+ * @param values by key; never logged
+ */
+public record Profile(Map<String, String> values) {
+    private static final Set<String> KEYS = new TreeSet<>(Set.of("url", "ca", "token", "user", "password"));
+
+    /** The empty profile. */
+    public static final Profile NONE = new Profile(Map.of());
+
+    public Profile {
+        values = Map.copyOf(values);
+    }
+
+    /**
+     * Reads {@code file}.
+     *
+     * @throws IllegalArgumentException naming what is wrong in it
+     */
+    public static Profile read(Path file) throws IOException {
+        Properties properties = new Properties();
+        try (Reader text = Files.newBufferedReader(file)) {
+            properties.load(text);
+        }
+        Map<String, String> values = new TreeMap<>();
+        for (String key : properties.stringPropertyNames()) {
+            if (!KEYS.contains(key)) {
+                throw new IllegalArgumentException(file + ": " + key + " (expected: one of " + KEYS + ")");
+            }
+            values.put(key, properties.getProperty(key).strip());
+        }
+        if ((values.containsKey("token") || values.containsKey("password")) && othersMayRead(file)) {
+            throw new IllegalArgumentException(
+                    file + " contains credentials, but other users can read it. Run chmod 600 on the file.");
+        }
+        return new Profile(values);
+    }
+
+    private static boolean othersMayRead(Path file) throws IOException {
+        if (!Files.getFileStore(file).supportsFileAttributeView("posix")) {
+            return false;
+        }
+        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
+        return permissions.contains(PosixFilePermission.GROUP_READ)
+                || permissions.contains(PosixFilePermission.OTHERS_READ);
+    }
+
+    /** Empty if it is not there or blank. */
+    public Optional<String> value(String key) {
+        return Optional.ofNullable(values.get(key)).filter(text -> !text.isEmpty());
+    }
+
+    @Override
+    public String toString() {
+        return values.keySet().toString();
+    }
+}

@@ -1,0 +1,100 @@
+package io.shareddb.launcher.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Collection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/** Trusts the certificates of a PEM file. A certificate authority is trusted for the host names that it certifies. A
+ * node's own certificate is trusted under every name, because a node cannot know all of its names. Immutable. */
+public final class TrustedCertificates extends X509ExtendedTrustManager {
+    private final Collection<? extends Certificate> known;
+    private final X509ExtendedTrustManager authorities;
+
+    private TrustedCertificates(Collection<? extends Certificate> known, X509ExtendedTrustManager authorities) {
+        this.known = known;
+        this.authorities = authorities;
+    }
+
+    /**
+     * Trusts what is in {@code file}.
+     *
+     * @throws IOException if it holds no certificate
+     */
+    public static SSLContext read(Path file) throws IOException {
+        try (InputStream pem = Files.newInputStream(file)) {
+            Collection<? extends Certificate> known =
+                    CertificateFactory.getInstance("X.509").generateCertificates(pem);
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (Certificate certificate : known) {
+                store.setCertificateEntry(String.valueOf(store.size()), certificate);
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            X509ExtendedTrustManager authorities = Arrays.stream(factory.getTrustManagers())
+                    .filter(X509ExtendedTrustManager.class::isInstance)
+                    .map(X509ExtendedTrustManager.class::cast)
+                    .findFirst()
+                    .orElseThrow();
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {new TrustedCertificates(known, authorities)}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IOException(file + " contains no certificate (expected: a PEM file)", e);
+        }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        if (!known.contains(chain[0])) {
+            authorities.checkServerTrusted(chain, type, engine);
+        }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        if (!known.contains(chain[0])) {
+            authorities.checkServerTrusted(chain, type, socket);
+        }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        authorities.checkServerTrusted(chain, type); // without a host name, so without exceptions
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        throw new CertificateException("this trust manager verifies only servers");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        throw new CertificateException("this trust manager verifies only servers");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        throw new CertificateException("this trust manager verifies only servers");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return authorities.getAcceptedIssuers();
+    }
+}

@@ -1,0 +1,99 @@
+package io.shareddb.launcher.terminal;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table as the {@code mariadb} client draws it; values of several lines stay in their column. The first rows decide
+ * how wide the columns are, so that large results take no memory. One thread.
+ */
+public final class BoxTable implements RowPrinter {
+    private static final int SAMPLE = 1000;
+
+    private final PrintWriter out;
+    private final List<String> headings;
+    private final List<Boolean> numeric;
+    private final int[] widths;
+    private final List<List<@Nullable String>> sample = new ArrayList<>();
+    private boolean begun;
+
+    /**
+     * Prints to {@code out}.
+     *
+     * @param numeric whether that column is aligned to the right
+     */
+    public BoxTable(PrintWriter out, List<String> headings, List<Boolean> numeric) {
+        this.out = out;
+        this.headings = headings;
+        this.numeric = numeric;
+        widths = headings.stream().mapToInt(TextWidth::of).toArray();
+    }
+
+    @Override
+    public void row(List<@Nullable String> cells) {
+        if (begun) {
+            print(cells, true);
+            return;
+        }
+        sample.add(cells);
+        if (sample.size() == SAMPLE) {
+            begin();
+        }
+    }
+
+    @Override
+    public void close() {
+        if (!begun) {
+            begin();
+        }
+        printLine();
+        out.flush();
+    }
+
+    private void begin() {
+        begun = true;
+        for (List<@Nullable String> row : sample) {
+            for (int i = 0; i < widths.length; i++) {
+                for (String line : lines(row.get(i))) {
+                    widths[i] = Math.max(widths[i], TextWidth.of(line));
+                }
+            }
+        }
+        printLine();
+        print(new ArrayList<>(headings), false);
+        printLine();
+        sample.forEach(row -> print(row, true));
+        sample.clear();
+    }
+
+    private void print(List<@Nullable String> cells, boolean align) {
+        List<List<String>> columns = cells.stream().map(BoxTable::lines).toList();
+        int height = columns.stream().mapToInt(List::size).max().orElse(1);
+        for (int y = 0; y < height; y++) {
+            StringBuilder line = new StringBuilder("|");
+            for (int x = 0; x < widths.length; x++) {
+                String text = y < columns.get(x).size() ? columns.get(x).get(y) : "";
+                line.append(' ')
+                        .append(TextWidth.pad(text, widths[x], align && numeric.get(x)))
+                        .append(" |");
+            }
+            out.println(line);
+        }
+    }
+
+    private void printLine() {
+        StringBuilder line = new StringBuilder("+");
+        for (int width : widths) {
+            line.append("-".repeat(width + 2)).append('+');
+        }
+        out.println(line);
+    }
+
+    private static List<String> lines(@Nullable String cell) {
+        return cell == null
+                ? List.of("NULL")
+                : List.of(TextWidth.printable(cell).split("\n", -1));
+    }
+}

@@ -1,0 +1,52 @@
+package io.shareddb.launcher.terminal;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Columns under headings, as wide as their widest cell. One thread. */
+public final class TextTable {
+    private final List<List<String>> rows = new ArrayList<>();
+
+    public TextTable(List<String> headings) {
+        rows.add(headings);
+    }
+
+    public TextTable(String... headings) {
+        this(List.of(headings));
+    }
+
+    /** One row for each of {@code items}. */
+    public static String of(Iterable<JsonNode> items, List<Column> columns) {
+        TextTable table = new TextTable(columns.stream().map(Column::heading).toList());
+        items.forEach(item ->
+                table.add(columns.stream().map(column -> column.cell(item)).toList()));
+        return table.render();
+    }
+
+    public void add(String... cells) {
+        rows.add(List.of(cells));
+    }
+
+    public void add(List<String> cells) {
+        rows.add(cells);
+    }
+
+    public String render() {
+        int[] widths = new int[rows.get(0).size()];
+        for (List<String> row : rows) {
+            for (int i = 0; i < widths.length; i++) {
+                widths[i] = Math.max(widths[i], TextWidth.of(row.get(i)));
+            }
+        }
+        StringBuilder text = new StringBuilder();
+        for (List<String> row : rows) {
+            StringBuilder line = new StringBuilder();
+            for (int i = 0; i < widths.length; i++) {
+                line.append(TextWidth.pad(row.get(i), widths[i] + 2, false));
+            }
+            text.append(line.toString().stripTrailing()).append(System.lineSeparator());
+        }
+        return text.toString().stripTrailing();
+    }
+}

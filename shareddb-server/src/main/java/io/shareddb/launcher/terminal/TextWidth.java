@@ -1,0 +1,48 @@
+package io.shareddb.launcher.terminal;
+
+/** How text looks on a terminal. Stateless. */
+final class TextWidth {
+    private TextWidth() {}
+
+    /** In columns: letters of East Asian scripts and pictures take two, accents none. */
+    static int of(String text) {
+        return text.codePoints().map(TextWidth::of).sum();
+    }
+
+    private static int of(int codePoint) {
+        if (codePoint < 0x300) {
+            return 1;
+        }
+        int type = Character.getType(codePoint);
+        if (type == Character.NON_SPACING_MARK || type == Character.ENCLOSING_MARK || type == Character.FORMAT) {
+            return 0;
+        }
+        boolean wide = (codePoint >= 0x1100 && codePoint <= 0x115f)
+                || (codePoint >= 0x2e80 && codePoint <= 0xa4cf)
+                || (codePoint >= 0xac00 && codePoint <= 0xd7a3)
+                || (codePoint >= 0xf900 && codePoint <= 0xfaff)
+                || (codePoint >= 0xfe30 && codePoint <= 0xfe6f)
+                || (codePoint >= 0xff00 && codePoint <= 0xff60)
+                || (codePoint >= 0x1f300 && codePoint <= 0x1faff)
+                || (codePoint >= 0x20000 && codePoint <= 0x3fffd);
+        return wide ? 2 : 1;
+    }
+
+    /** {@code text} without what would control the terminal; ends of lines stay. */
+    static String printable(String text) {
+        if (text.chars().noneMatch(c -> c != '\n' && Character.isISOControl(c))) {
+            return text;
+        }
+        StringBuilder clean = new StringBuilder();
+        text.replace("\t", "    ")
+                .chars()
+                .forEach(c -> clean.append(c != '\n' && Character.isISOControl(c) ? '?' : (char) c));
+        return clean.toString();
+    }
+
+    /** {@code text} with blanks up to {@code width}, before it for numbers. */
+    static String pad(String text, int width, boolean right) {
+        String blanks = " ".repeat(Math.max(0, width - of(text)));
+        return right ? blanks + text : text + blanks;
+    }
+}

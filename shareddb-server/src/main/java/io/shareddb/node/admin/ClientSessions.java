@@ -1,0 +1,127 @@
+package io.shareddb.node.admin;
+
+import static io.shareddb.node.admin.AccountRights.await;
+
+import io.shareddb.api.activity.NodeSession;
+import io.shareddb.api.activity.SessionSource;
+import io.shareddb.api.activity.SessionView;
+import io.shareddb.api.endpoint.Caller;
+import io.shareddb.api.http.Problem;
+import io.shareddb.api.http.ProblemException;
+import io.shareddb.engine.mysql.flavor.ConnectionActivity;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.session.SessionActivity;
+import io.shareddb.proxy.mysql.session.SessionActivity.Phase;
+import io.shareddb.proxy.mysql.session.SessionMonitor;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sessions of this node's proxy, with what its engine says of those that it works for. Thread-safe.
+ *
+ * @param node this node's name
+ * @param rights who may see and end what
+ */
+public record ClientSessions(String node, SessionMonitor sessions, AccountRights rights, EngineMonitor engine)
+        implements SessionSource {
+    private static final int ENGINE_MILLIS = 1_000; // less than other nodes wait for all of it
+
+    @Override
+    public List<NodeSession> sessions(Caller caller) {
+        CompletableFuture<Map<Long, ConnectionActivity>> asked =
+                engine.now().completeOnTimeout(Map.of(), ENGINE_MILLIS, TimeUnit.MILLISECONDS);
+        boolean all = rights.seesAll(caller);
+        List<SessionActivity> here = await(sessions.all());
+        Map<Long, ConnectionActivity> connections = await(asked);
+        Map<Long, Long> byConnection = new HashMap<>();
+        for (SessionActivity session : here) {
+            if (session.local() && session.connection() != 0) {
+                byConnection.put(session.connection(), session.id());
+            }
+        }
+        return here.stream()
+                .filter(session -> all || session.user().equals(caller.name()))
+                .map(session ->
+                        describe(session, session.local() ? connections.get(session.connection()) : null, byConnection))
+                .toList();
+    }
+
+    private NodeSession describe(
+            SessionActivity session, @Nullable ConnectionActivity connection, Map<Long, Long> sessionsByConnection) {
+        boolean needed = session.connection() != 0
+                && (session.phase() != Phase.IDLE || !session.tiedBy().isEmpty());
+        Long blocker = connection == null ? null : sessionsByConnection.get(connection.blockedBy());
+        String said = connection == null ? "" : connection.state();
+        SessionView view = new SessionView(
+                Long.toString(session.id()),
+                session.user(),
+                session.client(),
+                session.program(),
+                node,
+                session.local() && (needed || session.peer()) ? node : null,
+                session.database(),
+                state(session, connection),
+                said.isEmpty() ? null : said,
+                session.millis() / 1000.0,
+                session.statement() == null ? null : CountedStatements.withoutSecrets(session.statement()),
+                session.phase() == Phase.IDLE || connection == null ? null : connection.rowsRead(),
+                transaction(session, connection),
+                session.tiedBy(),
+                blocker == null ? null : Long.toString(blocker));
+        boolean elsewhere = needed && !session.local();
+        return new NodeSession(view, session.peer(), elsewhere ? Long.toString(session.connection()) : null);
+    }
+
+    private static SessionView.@Nullable OpenTransaction transaction(
+            SessionActivity session, @Nullable ConnectionActivity connection) {
+        ConnectionActivity.OpenTransaction known = connection == null ? null : connection.transaction();
+        if (known != null && session.transactionMillis() < 0 && session.phase() == Phase.IDLE) {
+            return null; // it ended since the engine was asked
+        }
+        if (known != null) {
+            return new SessionView.OpenTransaction(known.millis() / 1000.0, known.rows());
+        }
+        return session.transactionMillis() < 0
+                ? null
+                : new SessionView.OpenTransaction(session.transactionMillis() / 1000.0, null);
+    }
+
+    private static String state(SessionActivity session, @Nullable ConnectionActivity connection) {
+        return switch (session.phase()) {
+            case IDLE -> session.transactionMillis() < 0 ? "idle" : "idle in transaction";
+            case WAITING_FOR_NODE -> "waiting for a node";
+            case WAITING_FOR_LOG -> "waiting for replication";
+            case EXECUTING -> connection == null ? "running" : executing(connection);
+        };
+    }
+
+    private static String executing(ConnectionActivity connection) {
+        return connection.isLocked()
+                ? "waiting for lock"
+                : connection.isReplicating() ? "waiting for replication" : "running";
+    }
+
+    @Override
+    public boolean end(Caller caller, long id, boolean queryOnly) {
+        Optional<Accounts.Account> owner = await(sessions.owner(id));
+        if (owner.isEmpty()) {
+            return false;
+        }
+        if (!rights.mayEnd(caller, owner.get())) {
+            throw new ProblemException(Problem.forbidden(caller.name() + " may kill only its own sessions, and session "
+                    + id + " belongs to " + owner.get().user()));
+        }
+        Optional<ErrPacket> error = await(sessions.end(id, queryOnly));
+        if (error.isPresent()) {
+            throw new ProblemException(
+                    Problem.conflict(error.get().message() + " (" + error.get().number() + ")"));
+        }
+        return true;
+    }
+}

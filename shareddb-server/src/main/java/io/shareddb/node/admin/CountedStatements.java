@@ -1,0 +1,119 @@
+package io.shareddb.node.admin;
+
+import io.shareddb.api.activity.DigestTotals;
+import io.shareddb.api.activity.DigestTotals.Latency;
+import io.shareddb.api.activity.NodeSlowStatement;
+import io.shareddb.api.activity.SlowStatementView;
+import io.shareddb.api.activity.StatementSource;
+import io.shareddb.api.endpoint.Caller;
+import io.shareddb.api.http.Problem;
+import io.shareddb.api.http.ProblemException;
+import io.shareddb.proxy.mysql.sql.StatementDigest;
+import io.shareddb.proxy.stats.Latencies;
+import io.shareddb.proxy.stats.SlowStatement;
+import io.shareddb.proxy.stats.StatementStatistics;
+import io.shareddb.proxy.stats.StatementStatistics.Interval;
+import io.shareddb.proxy.stats.Totals;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What this node's proxy has counted of its clients' statements. Thread-safe.
+ *
+ * @param node this node's name
+ */
+public record CountedStatements(String node, StatementStatistics statistics, AccountRights rights)
+        implements StatementSource {
+    private static final int MAX_DIGESTS = 200; // for each question
+
+    @Override
+    public List<DigestTotals> statements(Caller caller, Duration range) {
+        if (!rights.seesAll(caller)) {
+            throw new ProblemException(
+                    Problem.forbidden(caller.name() + " may not see the statements of other accounts")
+                            .withRemedy("GRANT PROCESS ON *.* TO the account"));
+        }
+        List<Interval> intervals = statistics.since(range);
+        long start = intervals.get(intervals.size() - 1).endMillis() - range.toMillis();
+        Map<String, Totals> sums = new HashMap<>();
+        Map<String, double[]> trends = new HashMap<>();
+        for (Interval interval : intervals) {
+            long middle = (interval.startMillis() + interval.endMillis()) / 2;
+            int part = (int) Math.max(
+                    0, Math.min(DigestTotals.TREND - 1, (middle - start) * DigestTotals.TREND / range.toMillis()));
+            interval.totals().forEach((digest, totals) -> {
+                sums.merge(digest, totals, Totals::plus);
+                trends.computeIfAbsent(digest, added -> new double[DigestTotals.TREND])[part] += totals.micros() / 1e6;
+            });
+        }
+        List<DigestTotals> items = new ArrayList<>();
+        StatementStatistics.most(sums, MAX_DIGESTS)
+                .forEach((digest, totals) ->
+                        items.add(view(digest, totals, trends.getOrDefault(digest, new double[DigestTotals.TREND]))));
+        return items;
+    }
+
+    private static DigestTotals view(String digest, Totals totals, double[] trend) {
+        List<Latency> latencies = new ArrayList<>();
+        for (int i = 0; i < totals.latencies().length; i++) {
+            if (totals.latencies()[i] != 0) {
+                latencies.add(new Latency(Latencies.middle(totals.firstBucket() + i) / 1_000, totals.latencies()[i]));
+            }
+        }
+        return new DigestTotals(
+                new String(digest.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8),
+                totals.database(),
+                totals.micros() / 1e6,
+                totals.errors(),
+                totals.leader(),
+                totals.fullScans(),
+                totals.rowsSent(),
+                totals.rowsChanged(),
+                latencies,
+                Arrays.stream(trend).boxed().toList());
+    }
+
+    @Override
+    public List<NodeSlowStatement> slow(Caller caller, Duration range) {
+        boolean all = rights.seesAll(caller);
+        return statistics.slow().since(range).stream()
+                .filter(statement -> all || statement.user().equals(caller.name()))
+                .map(this::view)
+                .toList();
+    }
+
+    private NodeSlowStatement view(SlowStatement slow) {
+        SlowReason reason = SlowReason.of(slow);
+        double millis = slow.execution().micros() / 1_000.0;
+        SlowStatementView view = new SlowStatementView(
+                Instant.ofEpochMilli(slow.atMillis()).toString(),
+                millis,
+                slow.user(),
+                node,
+                slow.database(),
+                withoutSecrets(slow.text()),
+                slow.waits().rowsRead(),
+                slow.execution().rowsSent(),
+                slow.execution().rowsChanged(),
+                slow.execution().failed(),
+                reason.text());
+        return new NodeSlowStatement(
+                view,
+                Long.toString(slow.session()),
+                slow.peer(),
+                slow.connection() == 0 ? null : Long.toString(slow.connection()),
+                slow.atMillis(),
+                reason.millis());
+    }
+
+    /** Statements about accounts are shown without their values. */
+    static String withoutSecrets(String text) {
+        return StatementDigest.mayHoldSecret(text) ? StatementDigest.of(text, true) : text;
+    }
+}

@@ -1,0 +1,129 @@
+package io.shareddb.node.admin;
+
+import io.shareddb.api.diagnostics.DiagnosticsEndpoints;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.Secret;
+import io.shareddb.node.layout.NodeLayout;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a bug report needs of a node. Stateless.
+ *
+ * @param layout of the node
+ * @param secrets that must not appear, wherever they come from
+ */
+public record Diagnostics(NodeLayout layout, List<String> secrets) implements DiagnosticsEndpoints.NodeFiles {
+    private static final int LOG_BYTES = 1 << 20;
+    /** What statements and settings in messages may have. */
+    private static final Pattern PASSWORD = Pattern.compile(
+            "(?i)(identified\\s+(?:by|with\\s+\\S+\\s+(?:by|as))|password\\s*[=:(]?)\\s*(?:'[^']*'|\"[^\"]*\")");
+
+    public Diagnostics {
+        secrets = secrets.stream().filter(secret -> !secret.isEmpty()).toList();
+    }
+
+    /** Of a node with these settings. */
+    public static Diagnostics of(NodeLayout layout, NodeConfig config) {
+        return new Diagnostics(
+                layout,
+                Stream.of(
+                                Optional.of(config.access().password()),
+                                config.trust().secret(),
+                                config.trust().previous())
+                        .flatMap(Optional::stream)
+                        .map(Secret::value)
+                        .toList());
+    }
+
+    @Override
+    public String toString() {
+        return "Diagnostics[" + layout.directory() + "]";
+    }
+
+    @Override
+    public Map<String, String> read() {
+        Map<String, String> files = logs();
+        files.put("threads.txt", threads());
+        files.put("java.txt", java());
+        return files;
+    }
+
+    /** The ends of the logs alone, which are there without a process, too. */
+    public Map<String, String> logs() {
+        Map<String, String> files = new LinkedHashMap<>();
+        for (Path file : List.of(layout.operatorLog(), layout.engineLog())) {
+            if (Files.isReadable(file)) {
+                files.put(file.getFileName().toString(), withoutSecrets(end(file)));
+            }
+        }
+        return files;
+    }
+
+    private static String end(Path file) {
+        try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
+            log.seek(Math.max(0, log.length() - LOG_BYTES));
+            byte[] bytes = new byte[(int) Math.min(LOG_BYTES, log.length() - log.getFilePointer())];
+            log.readFully(bytes);
+            return new String(bytes, StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "cannot be read: " + FailureText.of(e);
+        }
+    }
+
+    String withoutSecrets(String text) {
+        String clean = text;
+        for (String secret : secrets) {
+            clean = clean.replace(secret, "***");
+        }
+        return PASSWORD.matcher(clean).replaceAll("$1 '***'");
+    }
+
+    private static String threads() {
+        return Arrays.stream(ManagementFactory.getThreadMXBean().dumpAllThreads(true, true))
+                .map(Diagnostics::thread)
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** As {@link ThreadInfo#toString}, which leaves out all but eight frames. */
+    private static String thread(ThreadInfo thread) {
+        StringBuilder text = new StringBuilder()
+                .append('"')
+                .append(thread.getThreadName())
+                .append("\" ")
+                .append(thread.getThreadState());
+        if (thread.getLockName() != null) {
+            text.append(" on ").append(thread.getLockName());
+        }
+        if (thread.getLockOwnerName() != null) {
+            text.append(" held by \"").append(thread.getLockOwnerName()).append('"');
+        }
+        for (StackTraceElement frame : thread.getStackTrace()) {
+            text.append("\n    at ").append(frame);
+        }
+        return text.append('\n').toString();
+    }
+
+    private static String java() {
+        Runtime runtime = Runtime.getRuntime();
+        return "java " + Runtime.version() + "\nsystem " + System.getProperty("os.name") + " "
+                + System.getProperty("os.version") + " " + System.getProperty("os.arch") + "\nprocessors "
+                + runtime.availableProcessors() + "\nheap " + (runtime.totalMemory() - runtime.freeMemory()) + " of "
+                + runtime.maxMemory() + " bytes\nuptime "
+                + ManagementFactory.getRuntimeMXBean().getUptime() / 1000 + " s\n";
+    }
+}

@@ -1,0 +1,75 @@
+package io.shareddb.node.admin;
+
+import io.shareddb.api.access.DatabaseAccounts;
+import io.shareddb.api.data.SqlConnections;
+import io.shareddb.api.data.SqlSession;
+import io.shareddb.api.endpoint.Caller;
+import io.shareddb.api.endpoint.Scope;
+import io.shareddb.api.http.Problem;
+import io.shareddb.api.http.ProblemException;
+import java.net.InetAddress;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/** Checks accounts by logging in with them at this node's MySQL endpoint, so that its rules hold. Thread-safe. */
+public final class EndpointAccounts implements DatabaseAccounts {
+    /** Denied; of another host; password expired (MySQL, MariaDB); locked (MySQL, MariaDB). */
+    private static final Set<Integer> REFUSALS = Set.of(1045, 1130, 1820, 1862, 3118, 4151);
+
+    /** Answered while there is no leader, too. */
+    private static final SqlConnections.Options ANY_STATE =
+            new SqlConnections.Options("", false, "eventual", Duration.ofSeconds(10));
+
+    private final SqlConnections connections;
+    private final LongSupplier accountsSeq;
+
+    /** {@code accountsSeq} gives the last change of accounts in the history. */
+    public EndpointAccounts(SqlConnections connections, LongSupplier accountsSeq) {
+        this.connections = connections;
+        this.accountsSeq = accountsSeq;
+    }
+
+    @Override
+    public long version() {
+        return accountsSeq.getAsLong();
+    }
+
+    @Override
+    public Scope check(Caller.Login login, InetAddress client) {
+        Caller caller = new Caller(login.user(), Scope.NONE, client.getHostAddress(), login);
+        try (SqlSession session = connections.open(caller, ANY_STATE);
+                Statement statement = session.connection().createStatement();
+                ResultSet rows = statement.executeQuery("SHOW GRANTS")) {
+            List<String> grants = new ArrayList<>();
+            while (rows.next()) {
+                grants.add(rows.getString(1));
+            }
+            return GrantedScope.of(grants);
+        } catch (SQLException e) {
+            throw new ProblemException(problem(e));
+        }
+    }
+
+    private static Problem problem(SQLException e) {
+        if (REFUSALS.contains(e.getErrorCode())) {
+            return new Problem(
+                    401,
+                    "wrong-password",
+                    "Wrong user or password",
+                    "the database reports: " + e.getMessage(),
+                    "use the same account as with a MySQL client");
+        }
+        return new Problem(
+                503,
+                "login-unavailable",
+                "The login cannot be checked now",
+                "the database reports: " + e.getMessage(),
+                "try again, or use another node");
+    }
+}

@@ -1,0 +1,68 @@
+package io.shareddb.node.admin;
+
+import io.shareddb.api.settings.ClientAccess.Certificate;
+import io.shareddb.log.tls.PemFiles;
+import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.TlsConfig;
+import io.shareddb.node.layout.NodeLayout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The certificates in a node's files. Those that follow from the cluster's secret never expire, and are none. Stateless. */
+final class KnownCertificates {
+    private static final Logger log = LoggerFactory.getLogger(KnownCertificates.class);
+
+    private KnownCertificates() {}
+
+    static List<Certificate> of(NodeConfig config) {
+        List<Certificate> all = new ArrayList<>();
+        TlsConfig tls = config.access().tls();
+        if (tls.mode() != TlsConfig.Mode.OFF) {
+            Path file = tls.files()
+                    .map(TlsConfig.Files::certificate)
+                    .orElseGet(() -> new NodeLayout(config.dataDirectory()).clientCertificate());
+            add(all, "MySQL clients (" + config.ports().mysql() + ")", file);
+        }
+        config.trust().files().ifPresent(files -> add(all, "Between nodes", files.certificate()));
+        return all;
+    }
+
+    private static void add(List<Certificate> all, String name, Path file) {
+        if (!Files.exists(file)) {
+            return;
+        }
+        try {
+            X509Certificate certificate = PemFiles.certificates(file).get(0);
+            boolean selfMade = certificate.getIssuerX500Principal().equals(certificate.getSubjectX500Principal());
+            all.add(new Certificate(
+                    name,
+                    selfMade
+                            ? "Self-signed"
+                            : commonName(certificate.getIssuerX500Principal().getName()),
+                    certificate.getNotAfter().toInstant().toString()));
+        } catch (IOException e) {
+            log.warn("a certificate cannot be read: {}", e.getMessage());
+        }
+    }
+
+    private static String commonName(String name) {
+        try {
+            return new LdapName(name)
+                    .getRdns().stream()
+                            .filter(part -> part.getType().equalsIgnoreCase("CN"))
+                            .map(part -> String.valueOf(part.getValue()))
+                            .findFirst()
+                            .orElse(name);
+        } catch (InvalidNameException e) {
+            return name;
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.shareddb.node.admin;
+
+import com.mysql.cj.NativeSession;
+import com.mysql.cj.jdbc.JdbcConnection;
+import com.mysql.cj.protocol.FullReadInputStream;
+import com.mysql.cj.protocol.SocketConnection;
+import io.shareddb.api.http.Problem;
+import io.shareddb.api.http.ProblemException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps rows from taking the heap. The driver holds each row in memory, twice, and has no bound for all connections
+ * together. This stream sees the length of each packet before the driver does: sessions with large rows take turns, and
+ * a row that is too large ends its session. The session's thread only.
+ */
+final class LargeRowGuard extends InputStream {
+    private static final int HEADER_BYTES = 4;
+    private static final int LENGTH_BYTES = 3;
+    private static final int LARGE_BYTES = 256 << 10;
+    private static final int MAX_MEGABYTES = 12;
+    private static final int PATIENCE_SECONDS = 25;
+
+    private final InputStream in;
+    private final Semaphore turn;
+    private boolean hasTurn;
+    private int headerRead;
+    private int payloadLeft;
+
+    private LargeRowGuard(InputStream in, Semaphore turn) {
+        this.in = in;
+        this.turn = turn;
+    }
+
+    /**
+     * Guards a connection that is between two statements.
+     *
+     * @param turn shared by all sessions of a node; held from the first large row until {@link #release}
+     */
+    static LargeRowGuard install(Connection connection, Semaphore turn) throws SQLException {
+        NativeSession session =
+                (NativeSession) connection.unwrap(JdbcConnection.class).getSession();
+        SocketConnection socket = session.getProtocol().getSocketConnection();
+        try {
+            LargeRowGuard guard = new LargeRowGuard(socket.getMysqlInput(), turn);
+            socket.setMysqlInput(new FullReadInputStream(guard));
+            return guard;
+        } catch (IOException e) {
+            throw new SQLException("the session ended immediately: " + e.getMessage(), "08S01", e);
+        }
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] bytes, int offset, int length) throws IOException {
+        int count;
+        if (headerRead == HEADER_BYTES) {
+            count = in.read(bytes, offset, Math.min(length, payloadLeft));
+            payloadLeft -= Math.max(count, 0);
+        } else {
+            count = in.read(bytes, offset, Math.min(length, HEADER_BYTES - headerRead));
+            for (int i = 0; i < count; i++, headerRead++) {
+                if (headerRead < LENGTH_BYTES) {
+                    payloadLeft |= Byte.toUnsignedInt(bytes[offset + i]) << (Byte.SIZE * headerRead);
+                }
+            }
+            admit(payloadLeft);
+        }
+        if (headerRead == HEADER_BYTES && payloadLeft == 0) {
+            headerRead = 0;
+        }
+        return count;
+    }
+
+    private void admit(int rowBytes) throws IOException {
+        if (rowBytes > MAX_MEGABYTES << 20) {
+            throw refusal(new Problem(
+                    422,
+                    "row-too-large",
+                    "A row is too large for the management API",
+                    "it has more than " + MAX_MEGABYTES + " MB",
+                    "Select fewer columns or a part of the value, or use a MySQL client."));
+        }
+        if (rowBytes <= LARGE_BYTES || hasTurn) {
+            return;
+        }
+        try {
+            hasTurn = turn.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("this node is stopping");
+        }
+        if (!hasTurn) {
+            throw refusal(
+                    Problem.unavailable("other requests have been reading large rows for " + PATIENCE_SECONDS + " s"));
+        }
+    }
+
+    private static IOException refusal(Problem problem) {
+        return new IOException(problem.title(), new ProblemException(problem));
+    }
+
+    /** The session has ended, and holds no row any more. Called once. */
+    void release() {
+        if (hasTurn) {
+            turn.release();
+        }
+    }
+
+    @Override
+    public int available() throws IOException {
+        return in.available();
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}

@@ -1,0 +1,296 @@
+package io.shareddb.node.admin;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.shareddb.cluster.peer.DiskLevel;
+import io.shareddb.cluster.peer.DiskStatus;
+import io.shareddb.cluster.peer.NodeState;
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.proxy.config.ProxyMetrics;
+import io.shareddb.proxy.mysql.sql.SessionPin;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+
+/**
+ * All that Prometheus is told of a node. Thread-safe. Figures are read when somebody asks, so that they cost nothing
+ * until then; each metric is there from the start; labels have few values, which are no names of clients.
+ *
+ * @see <a href="https://prometheus.io/docs/practices/naming/">names of metrics</a>
+ */
+public final class NodeMetrics implements AutoCloseable {
+    private static final Duration ENGINE_LIMIT = Duration.ofMillis(300);
+
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final Sources sources;
+    private final JvmGcMetrics collections = new JvmGcMetrics();
+    private volatile Figures now;
+
+    /**
+     * Where figures come from.
+     *
+     * @param status of the node
+     * @param peers the other members
+     * @param sessions of clients, at this moment
+     * @param proxy what it has counted
+     * @param engine asked for some of its status variables
+     */
+    public record Sources(
+            Supplier<NodeStatus> status,
+            Supplier<List<PeerStatus>> peers,
+            Supplier<Integer> sessions,
+            ProxyMetrics proxy,
+            EngineMonitor engine) {}
+
+    /** What several metrics are taken from, at one moment. */
+    private record Figures(
+            NodeStatus status,
+            List<PeerStatus> peers,
+            ProxyMetrics.Counters proxy,
+            Map<SessionPin.Reason, Long> ties,
+            Map<String, Double> engine) {}
+
+    /**
+     * Prepares all metrics.
+     *
+     * @param durations what has its own histograms
+     */
+    public NodeMetrics(Sources sources, DurationMetrics durations) {
+        this.sources = sources;
+        this.now = read(Map.of());
+        node();
+        disk();
+        proxy();
+        engine();
+        new JvmMemoryMetrics().bindTo(registry);
+        new JvmThreadMetrics().bindTo(registry);
+        collections.bindTo(registry);
+        new ProcessorMetrics().bindTo(registry);
+        new FileDescriptorMetrics().bindTo(registry);
+        new UptimeMetrics().bindTo(registry);
+        registry.getPrometheusRegistry().register(durations::commitStages);
+        registry.getPrometheusRegistry().register(durations::statements);
+        registry.getPrometheusRegistry().register(durations::errors);
+    }
+
+    private Figures read(Map<String, Double> engine) {
+        return new Figures(
+                sources.status().get(),
+                sources.peers().get(),
+                sources.proxy().counters(),
+                sources.proxy().ties(),
+                engine);
+    }
+
+    /** As Prometheus reads it; waits a moment for the engine. */
+    public String text() {
+        now = read(sources.engine().status(ENGINE_LIMIT));
+        return registry.scrape();
+    }
+
+    private void gauge(String name, String help, String unit, ToDoubleFunction<Figures> value) {
+        gauge(name, help, unit, Tags.empty(), value);
+    }
+
+    private void gauge(String name, String help, String unit, Tags tags, ToDoubleFunction<Figures> value) {
+        Gauge.builder("shareddb." + name, () -> value.applyAsDouble(now))
+                .description(help)
+                .baseUnit(unit.isEmpty() ? null : unit)
+                .tags(tags)
+                .register(registry);
+    }
+
+    private void counter(String name, String help, String unit, Tags tags, ToDoubleFunction<Figures> value) {
+        FunctionCounter.builder("shareddb." + name, this, self -> value.applyAsDouble(self.now))
+                .description(help)
+                .baseUnit(unit.isEmpty() ? null : unit)
+                .tags(tags)
+                .register(registry);
+    }
+
+    private void status(String name, String help, String unit, ToDoubleFunction<NodeStatus> value) {
+        gauge(name, help, unit, figures -> value.applyAsDouble(figures.status()));
+    }
+
+    private void node() {
+        status(
+                "committed.seq",
+                "Sequence number of the last committed transaction known to this node",
+                "",
+                NodeStatus::committedSeq);
+        status(
+                "applied.seq",
+                "Sequence number of the last transaction applied to the engine",
+                "",
+                NodeStatus::appliedSeq);
+        status(
+                "lag.transactions",
+                "Committed transactions that the engine has not applied yet",
+                "",
+                status -> Math.max(0, status.committedSeq() - status.appliedSeq()));
+        status(
+                "lag",
+                "Age of the oldest transaction that the engine has not applied yet",
+                "seconds",
+                NodeStatus::lagSeconds);
+        status("epoch", "Current epoch, which increases with every leader change", "", NodeStatus::epoch);
+        status("writable", "1 if this node accepts writes, otherwise 0", "", status -> status.writable() ? 1 : 0);
+        status("readable", "1 if this node serves reads, otherwise 0", "", status -> status.readable() ? 1 : 0);
+        status(
+                "leader.known",
+                "1 if this node knows the leader, otherwise 0",
+                "",
+                status -> status.leader() == null ? 0 : 1);
+        status("copy.ratio", "Progress of the current reseed from 0 to 1, or 0 if none is running", "", status -> {
+            Double percent = status.copyPercent();
+            return percent == null ? 0 : percent / 100;
+        });
+        gauge(
+                "members",
+                "Nodes in the cluster, including this node",
+                "",
+                figures -> figures.peers().size() + 1.0);
+        gauge(
+                "members.reachable",
+                "Nodes that this node can reach, including itself",
+                "",
+                figures -> 1.0
+                        + figures.peers().stream().filter(PeerStatus::reachable).count());
+        for (NodeState state : NodeState.values()) {
+            gauge(
+                    "state",
+                    "1 for the current state of the node, otherwise 0",
+                    "",
+                    Tags.of("state", state.name()),
+                    figures -> figures.status().state() == state ? 1 : 0);
+        }
+    }
+
+    private void disk() {
+        disk("disk.free", "Free space on the disk of the data directory", DiskStatus::freeBytes);
+        disk("disk.size", "Size of the data directory's disk", DiskStatus::totalBytes);
+        disk("log.size", "Size of the Raft log files", DiskStatus::logBytes);
+        for (DiskLevel level : DiskLevel.values()) {
+            gauge(
+                    "disk.level",
+                    "1 for the current level of the data directory's disk, otherwise 0",
+                    "",
+                    Tags.of("level", level.name()),
+                    figures -> {
+                        DiskStatus disk = figures.status().disk();
+                        return disk != null && disk.level() == level ? 1 : 0;
+                    });
+        }
+    }
+
+    private void disk(String name, String help, ToLongFunction<DiskStatus> value) {
+        status(name, help, "bytes", status -> {
+            DiskStatus disk = status.disk();
+            return disk == null ? 0 : value.applyAsLong(disk);
+        });
+    }
+
+    private void proxy() {
+        gauge("proxy.sessions", "Open client sessions", "", figures -> sources.sessions()
+                .get());
+        proxy("connections", "Client connections since the node started", ProxyMetrics.Counters::connections);
+        proxy(
+                "refused.connections",
+                "Connections refused because of their address or a connection limit",
+                ProxyMetrics.Counters::refused);
+        proxy(
+                "denied.logins",
+                "Logins denied because of a wrong user name or password",
+                ProxyMetrics.Counters::deniedLogins);
+        proxy("idle.cut", "Sessions closed by the idle timeout", ProxyMetrics.Counters::idleCuts);
+        proxy(
+                "slow.readers.cut",
+                "Sessions closed because the client did not read its results",
+                ProxyMetrics.Counters::slowReaders);
+        proxy(
+                "engine.connections.given.back",
+                "Times that an idle session released its engine connections",
+                ProxyMetrics.Counters::rests);
+        proxy(
+                "engine.connections.reused",
+                "Engine connections reused by another session",
+                ProxyMetrics.Counters::reused);
+        proxy(
+                "rerouted.statements",
+                "Statements sent to the leader after this node's engine refused them",
+                ProxyMetrics.Counters::rerouted);
+        proxy(
+                "read.waits",
+                "Reads that waited for this node's engine to catch up",
+                ProxyMetrics.Counters::ownWriteWaits);
+        proxy(
+                "read.wait.timeouts",
+                "Reads sent to the leader because the wait for this node's engine timed out",
+                ProxyMetrics.Counters::ownWriteTimeouts);
+        proxy(
+                "held.commits",
+                "Commits whose response was held until the Raft log committed them",
+                ProxyMetrics.Counters::heldOks);
+        proxy(
+                "unknown.outcomes",
+                "Commits reported to the client with an unknown outcome",
+                ProxyMetrics.Counters::unknownOutcomes);
+        proxy("rollbacks", "Transactions rolled back because the leader was lost", ProxyMetrics.Counters::rollbacks);
+        proxy(
+                "leader.timeouts",
+                "Statements that timed out waiting for a leader",
+                ProxyMetrics.Counters::leaderTimeouts);
+        proxy(
+                "retried.statements",
+                "Statements retried because the first attempt did not execute them",
+                ProxyMetrics.Counters::retried);
+        for (SessionPin.Reason reason : SessionPin.Reason.values()) {
+            counter(
+                    "proxy.tied.sessions",
+                    "Sessions pinned to the leader, by the first reason",
+                    "",
+                    Tags.of("reason", reason.label()),
+                    figures -> figures.ties().getOrDefault(reason, 0L));
+        }
+    }
+
+    private void proxy(String name, String help, ToLongFunction<ProxyMetrics.Counters> value) {
+        counter("proxy." + name, help, "", Tags.empty(), figures -> value.applyAsLong(figures.proxy()));
+    }
+
+    private void engine() {
+        gauge(
+                "engine.up",
+                "1 if this node's engine responds, otherwise 0",
+                "",
+                figures -> figures.engine().isEmpty() ? 0 : 1);
+        for (EngineStatus status : EngineStatus.values()) {
+            ToDoubleFunction<Figures> value =
+                    figures -> figures.engine().getOrDefault(status.variable(), 0.0) * status.factor;
+            if (status.counter) {
+                counter(status.metric, status.help, status.unit, Tags.empty(), value);
+            } else {
+                gauge(status.metric, status.help, status.unit, value);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        collections.close();
+        registry.close();
+    }
+}

@@ -1,0 +1,58 @@
+package io.shareddb.node.admin;
+
+import io.shareddb.api.cluster.HttpPeerClient;
+import io.shareddb.api.endpoint.ForwardedRequest;
+import io.shareddb.api.endpoint.ForwardedResponse;
+import io.shareddb.api.endpoint.NodeRequests;
+import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.peer.PeerException;
+import io.shareddb.log.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Passes requests of the management API on to the members of the cluster. Thread-safe.
+ *
+ * @param own this node
+ * @param leaders the leader, empty while none is known
+ * @param members all members with this one; empty before the node is one
+ * @param client asks them
+ */
+public record PeerRequests(
+        NodeId own, Supplier<Optional<NodeId>> leaders, Supplier<List<Member>> members, HttpPeerClient client)
+        implements NodeRequests {
+    @Override
+    public Optional<NodeId> leader() {
+        return leaders.get();
+    }
+
+    @Override
+    public Optional<NodeId> named(String node) {
+        return members.get().stream()
+                .filter(member ->
+                        member.id().value().equals(node) || member.name().equals(node))
+                .map(Member::id)
+                .findFirst();
+    }
+
+    @Override
+    public List<NodeId> others() {
+        return members.get().stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(own))
+                .toList();
+    }
+
+    @Override
+    public CompletionStage<ForwardedResponse> send(NodeId node, ForwardedRequest request) {
+        return members.get().stream()
+                .filter(member -> member.id().equals(node))
+                .findFirst()
+                .map(member -> client.manage(member.api(), request))
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new PeerException(PeerException.Reason.UNREACHABLE, node + " is no longer a member")));
+    }
+}

@@ -1,0 +1,200 @@
+package io.shareddb.node.admin;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.netty.util.NetUtil;
+import io.shareddb.api.http.Problem;
+import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.settings.ChangedSettings;
+import io.shareddb.api.settings.ClientAccess;
+import io.shareddb.api.settings.SettingGroup;
+import io.shareddb.api.settings.SettingsService;
+import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.cluster.member.StateException;
+import io.shareddb.cluster.member.StateStore;
+import io.shareddb.node.config.ConfigException;
+import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.Setting;
+import io.shareddb.proxy.mysql.auth.Whitelist;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This node's settings, with those that were changed for the whole cluster, which are on disk. Thread-safe. */
+public final class RuntimeSettings implements SettingsService {
+    private static final Logger log = LoggerFactory.getLogger(RuntimeSettings.class);
+    private static final String DOCUMENT = "settings";
+
+    private final NodeConfig started;
+    private final StateStore store;
+    private final List<Consumer<NodeConfig>> listeners = new ArrayList<>(); // guarded by this
+    private ChangedSettings changed; // guarded by this
+    private NodeConfig now; // guarded by this
+
+    /**
+     * Reads what was changed before this start.
+     *
+     * @param started what this node was started with
+     */
+    public RuntimeSettings(NodeConfig started, StateStore store) {
+        this.started = started;
+        this.store = store;
+        this.changed = read(store);
+        this.now = with(changed);
+    }
+
+    private static ChangedSettings read(StateStore store) {
+        try {
+            Optional<String> json = store.read(DOCUMENT);
+            return json.isPresent()
+                    ? ClusterJson.mapper().readValue(json.get(), ChangedSettings.class)
+                    : ChangedSettings.NONE;
+        } catch (StateException | JsonProcessingException e) { // another node has them as well
+            log.warn("cannot read the settings that were changed at runtime: {}", e.getMessage());
+            return ChangedSettings.NONE;
+        }
+    }
+
+    /** What this version does not know, or takes for wrong, is left out. */
+    private NodeConfig with(ChangedSettings all) {
+        NodeConfig config = started;
+        for (Map.Entry<String, String> one : all.values().entrySet()) {
+            try {
+                config = config.with(Map.of(setting(one.getKey()), one.getValue()));
+            } catch (ConfigException | ProblemException e) {
+                log.warn("ignoring a cluster setting on this node: {}", e.getMessage());
+            }
+        }
+        return config;
+    }
+
+    private static Setting setting(String name) {
+        Setting setting = Setting.ofVariable(name)
+                .orElseThrow(() -> new ProblemException(new Problem(
+                        404,
+                        "no-such-setting",
+                        "There is no setting " + name,
+                        "Run 'shareddb setting list' or GET /v1/settings to list all settings.")));
+        if (!setting.changeable()) {
+            throw new ProblemException(new Problem(
+                    409,
+                    "needs-restart",
+                    setting + " cannot be changed at runtime",
+                    setting + " is read only when a node starts",
+                    "Change it in the node's environment or configuration file, and restart the node."));
+        }
+        return setting;
+    }
+
+    /** Where this node keeps its small documents. */
+    public StateStore store() {
+        return store;
+    }
+
+    /** The configuration now. */
+    public synchronized NodeConfig now() {
+        return now;
+    }
+
+    /** {@code listener} gets the configuration at once, then after each change; it must not block. */
+    public synchronized void onChange(Consumer<NodeConfig> listener) {
+        listeners.add(listener);
+        listener.accept(now);
+    }
+
+    @Override
+    public List<SettingGroup> groups() {
+        return SettingList.of(now());
+    }
+
+    @Override
+    public synchronized ChangedSettings changed() {
+        return changed;
+    }
+
+    @Override
+    public synchronized ChangedSettings changedBy(Map<String, Optional<String>> values, long epoch) {
+        Map<String, String> all = new HashMap<>(changed.values());
+        Map<Setting, String> given = new EnumMap<>(Setting.class);
+        values.forEach((name, value) -> {
+            Setting setting = setting(name);
+            all.remove(setting.name());
+            value.ifPresent(text -> {
+                all.put(setting.name(), text.strip());
+                given.put(setting, text.strip());
+            });
+        });
+        try {
+            started.with(given);
+        } catch (ConfigException e) {
+            throw new ProblemException(Problem.badRequest(String.join("; ", e.problems())));
+        }
+        return new ChangedSettings(Math.max(epoch, changed.epoch()), changed.number() + 1, all);
+    }
+
+    @Override
+    public synchronized void take(ChangedSettings newer) {
+        if (!newer.newerThan(changed)) {
+            return;
+        }
+        try {
+            store.write(DOCUMENT, ClusterJson.mapper().writeValueAsString(newer));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("cannot write settings as JSON", e);
+        }
+        changed = newer;
+        now = with(newer);
+        log.info("settings changed: {}", newer.values());
+        listeners.forEach(listener -> listener.accept(now));
+    }
+
+    @Override
+    public ClientAccess access() {
+        NodeConfig config = now();
+        String port = String.join(", ", ports());
+        List<ClientAccess.Rule> rules = new ArrayList<>();
+        for (String address : config.access().whitelist()) {
+            rules.add(new ClientAccess.Rule(address, port, address.startsWith("127.") ? "This machine" : ""));
+        }
+        config.access()
+                .flux()
+                .ifPresent(application -> rules.add(new ClientAccess.Rule(
+                        application.name(), port, "Machines on which this FluxOS application runs")));
+        return new ClientAccess(rules, KnownCertificates.of(config));
+    }
+
+    @Override
+    public List<String> ports() {
+        NodeConfig config = now();
+        return List.of(
+                String.valueOf(config.ports().mysql()),
+                String.valueOf(config.ports().ui()));
+    }
+
+    @Override
+    public Optional<String> rule(String text) {
+        byte[] bytes = NetUtil.createByteArrayFromIpAddressString(text);
+        if (bytes == null) {
+            throw new ProblemException(new Problem(
+                    400,
+                    "bad-address",
+                    "\"" + text + "\" is not an address",
+                    "address: " + text + " (expected: for example 10.0.4.31)"));
+        }
+        try {
+            InetAddress address = InetAddress.getByAddress(bytes);
+            return now().access().whitelist().stream()
+                    .filter(rule -> Whitelist.parse(rule).allows(address))
+                    .findFirst();
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException("address of " + bytes.length + " bytes", e);
+        }
+    }
+}

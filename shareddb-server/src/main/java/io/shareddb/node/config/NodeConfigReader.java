@@ -1,0 +1,318 @@
+package io.shareddb.node.config;
+
+import io.shareddb.cluster.member.NodeKind;
+import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.engine.mysql.managed.UserOptions;
+import io.shareddb.proxy.mysql.sql.Consistency;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The rules of each setting. Stateless. */
+final class NodeConfigReader {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+    private static final Pattern DATABASE = Pattern.compile("([^\\x00-\\x1f`/\\\\.]{1,64})?");
+    private static final Pattern USER = Pattern.compile("[^\\x00-\\x1f'\"`@\\\\]{1,80}");
+    private static final Pattern HOST = Pattern.compile("[A-Za-z0-9.:_%-]*");
+
+    private static final String DOCUMENTATION_ADDRESS = "192.0.2.1"; // RFC 5737
+
+    private NodeConfigReader() {}
+
+    static NodeConfig read(SettingReader reader) {
+        Secret password = password(reader);
+        Ports ports = ports(reader);
+        CheckConfig.read(reader);
+        ClusterConfig cluster = cluster(reader);
+        Path directory = path(reader, Setting.DATA_DIR).toAbsolutePath().normalize();
+        NodeConfig config = new NodeConfig(
+                nodeName(reader),
+                directory,
+                ports,
+                cluster,
+                TrustReader.read(reader, cluster, ports, directory),
+                access(reader, password),
+                limits(reader),
+                engine(reader),
+                StorageConfig.read(reader, directory),
+                BackupConfig.read(reader, directory),
+                logging(reader),
+                reader.sources());
+        reader.check();
+        return config;
+    }
+
+    /** Reads what can be changed while a node runs; the rest stays, whatever has become of files that it names. */
+    static NodeConfig change(NodeConfig config, SettingSources sources, Set<Setting> changed) {
+        SettingReader reader = new SettingReader(sources);
+        CheckConfig.read(reader);
+        AccessConfig access = access(reader, config.access().password());
+        NodeConfig other = new NodeConfig(
+                config.nodeName(),
+                config.dataDirectory(),
+                config.ports(),
+                config.cluster(),
+                config.trust(),
+                config.access().with(access.whitelist(), access.consistency()),
+                limits(reader),
+                config.engine(),
+                config.storage(),
+                BackupConfig.read(reader, config.dataDirectory()),
+                config.logging().with(logging(reader).level()),
+                sources);
+        reader.check(changed);
+        return other;
+    }
+
+    private static LoggingConfig logging(SettingReader reader) {
+        return new LoggingConfig(
+                optionalPath(reader, Setting.LOG_FILE),
+                reader.choice(Setting.LOG_LEVEL),
+                reader.choice(Setting.LOG_FORMAT).equals("json"));
+    }
+
+    private static Secret password(SettingReader reader) {
+        String password = reader.textOrFile(Setting.DB_INIT_PASS);
+        if (password.isEmpty() || password.length() > 128 || password.chars().anyMatch(c -> c < ' ')) {
+            reader.problem(Setting.DB_INIT_PASS, "1 to 128 characters, the same on every node");
+        }
+        return new Secret(password);
+    }
+
+    private static String nodeName(SettingReader reader) {
+        if (reader.given(Setting.NODE_NAME)) {
+            return reader.text(Setting.NODE_NAME, NAME, "1 to 63 letters, digits, '.', '_' and '-'");
+        }
+        return hostName();
+    }
+
+    private static Ports ports(SettingReader reader) {
+        int mysql = reader.port(Setting.CLIENT_PORT);
+        int api = reader.port(Setting.CLUSTER_PORT);
+        int ui = reader.port(Setting.ADMIN_PORT);
+
+        List<Setting> names = List.of(Setting.CLIENT_PORT, Setting.CLUSTER_PORT, Setting.ADMIN_PORT);
+        List<Integer> values = List.of(mysql, api, ui);
+        for (int i = 0; i < values.size(); i++) {
+            int first = values.indexOf(values.get(i));
+            if (first < i) {
+                reader.problem(names.get(i), "a port that differs from " + names.get(first));
+            }
+        }
+        String bind = reader.text(Setting.BIND_ADDRESS, HOST, "an address of this machine");
+        String advertise = reader.text(Setting.ADVERTISE_HOST, HOST, "a name or address");
+        if (advertise.isEmpty()) {
+            advertise = reader.text(Setting.FLUX_NODE_HOST_IP, HOST, "the machine's address, which FluxOS sets");
+        }
+        if (advertise.isEmpty()) {
+            advertise = bind.equals("0.0.0.0") || bind.equals("::") ? ownAddress() : bind;
+        }
+        int advertised = reader.optionalPort(Setting.ADVERTISE_CLIENT_PORT).orElse(mysql);
+        return new Ports(bind, advertise, mysql, advertised, api, advertisedClusterPort(reader), ui);
+    }
+
+    /** Returns the cluster port as other nodes reach it, which is also the default port of the peers. */
+    static int advertisedClusterPort(SettingReader reader) {
+        return reader.port(
+                reader.given(Setting.ADVERTISE_CLUSTER_PORT) ? Setting.ADVERTISE_CLUSTER_PORT : Setting.CLUSTER_PORT);
+    }
+
+    private static ClusterConfig cluster(SettingReader reader) {
+        String name = reader.text(Setting.CLUSTER_NAME, NAME, "1 to 63 letters, digits, '.', '_' and '-'");
+        int defaultPort = advertisedClusterPort(reader);
+        List<PeerAddress> peers = reader.list(Setting.PEERS, text -> PeerAddress.parse(text, defaultPort));
+        DiscoveryConfig discovery = DiscoveryConfig.read(reader);
+        boolean alone = peers.isEmpty() && !discovery.given();
+        int size = reader.given(Setting.CLUSTER_SIZE) ? reader.number(Setting.CLUSTER_SIZE, 1, 9) : alone ? 1 : 3;
+        for (Setting source : List.of(Setting.PEERS, Setting.DISCOVERY, Setting.DB_APPNAME)) {
+            if (alone && !reader.given(Setting.CLUSTER_SIZE) && reader.sources().isBlank(source)) {
+                reader.problem(source, "a value, or CLUSTER_SIZE=1 if this node should start a cluster of its own");
+            }
+        }
+        if (alone && size > 1) {
+            reader.problem(Setting.PEERS, "the other nodes, or DISCOVERY, because CLUSTER_SIZE is " + size);
+        }
+        return new ClusterConfig(
+                name,
+                size,
+                peers,
+                discovery,
+                reader.duration(Setting.LEADER_TIMEOUT, Duration.ofMillis(300), Duration.ofMinutes(1)),
+                switch (reader.choice(Setting.NODE_KIND)) {
+                    case "replica" -> NodeKind.REPLICA;
+                    case "witness" -> NodeKind.WITNESS;
+                    default -> NodeKind.FULL;
+                },
+                reader.text(Setting.REPLACE_AFTER).equals("off")
+                        ? Optional.empty()
+                        : Optional.of(
+                                reader.duration(Setting.REPLACE_AFTER, Duration.ofSeconds(10), Duration.ofDays(7))),
+                reader.given(Setting.ADOPT) ? reader.text(Setting.ADOPT, NAME, "the name of a node") : "",
+                reader.choice(Setting.LEADER_SYNC).equals("engine"));
+    }
+
+    private static AccessConfig access(SettingReader reader, Secret password) {
+        String database = reader.text(Setting.INIT_DB_NAME, DATABASE, "1 to 64 characters without `, /, \\ and .");
+        if (reader.flag(Setting.SECRETS_BY_ADDRESS) && !reader.given(Setting.ALLOWED_CLIENTS)) {
+            reader.problem(
+                    Setting.SECRETS_BY_ADDRESS,
+                    "false, unless ALLOWED_CLIENTS lists the addresses that may read secrets");
+        }
+        return new AccessConfig(
+                reader.text(Setting.DB_USER, USER, "1 to 80 characters without quotes, @ and \\"),
+                password,
+                reader.choice(Setting.DB_ACCOUNTS).equals("all"),
+                database.isEmpty() ? Optional.empty() : Optional.of(database),
+                readable(reader, Setting.INIT_SQL_DIR),
+                reader.list(Setting.ALLOWED_CLIENTS, AddressRule::check),
+                clientApplication(reader),
+                reader.flag(Setting.LOGIN_ON_LEADER_ONLY),
+                Consistency.of(reader.choice(Setting.READ_CONSISTENCY)).orElse(Consistency.NODE),
+                reader.choice(Setting.STALE_READS).equals("allow"),
+                reader.duration(Setting.LEADER_WAIT, Duration.ZERO, Duration.ofMinutes(10)),
+                tls(reader),
+                reader.flag(Setting.SECRETS_BY_ADDRESS),
+                reader.flag(Setting.METRICS_LOGIN),
+                reader.flag(Setting.HISTORY_STATEMENTS));
+    }
+
+    private static TlsConfig tls(SettingReader reader) {
+        String mode = reader.choice(Setting.CLIENT_TLS);
+        Optional<Path> certificate = readable(reader, Setting.CLIENT_TLS_CERT);
+        Optional<Path> key = readable(reader, Setting.CLIENT_TLS_KEY);
+        if (certificate.isPresent() != key.isPresent()) {
+            reader.problem(
+                    certificate.isPresent() ? Setting.CLIENT_TLS_KEY : Setting.CLIENT_TLS_CERT,
+                    "a readable file: CLIENT_TLS_CERT and CLIENT_TLS_KEY must be set together");
+        }
+        return new TlsConfig(
+                switch (mode) {
+                    case "off" -> TlsConfig.Mode.OFF;
+                    case "require" -> TlsConfig.Mode.REQUIRE;
+                    default -> TlsConfig.Mode.PREFER;
+                },
+                reader.choice(Setting.ADMIN_TLS).equals("require"),
+                certificate.flatMap(file -> key.map(its -> new TlsConfig.Files(file, its))));
+    }
+
+    private static Optional<Path> readable(SettingReader reader, Setting setting) {
+        Optional<Path> file = optionalPath(reader, setting);
+        if (file.isPresent() && !Files.isReadable(file.get())) {
+            reader.problem(setting, "a path that the user " + System.getProperty("user.name") + " can read");
+        }
+        return file;
+    }
+
+    private static Optional<FluxApplication> clientApplication(SettingReader reader) {
+        return reader.given(Setting.CLIENT_APPNAME)
+                ? FluxApplication.of(
+                        reader, reader.text(Setting.CLIENT_APPNAME, NAME, "1 to 63 letters, digits, '.', '_' and '-'"))
+                : Optional.empty();
+    }
+
+    private static LimitsConfig limits(SettingReader reader) {
+        return new LimitsConfig(
+                reader.number(Setting.MAX_CONNECTIONS, 1, 100_000),
+                reader.number(Setting.MAX_CONNECTIONS_PER_ADDRESS, 0, 100_000),
+                reader.number(Setting.MAX_UNAUTHENTICATED, 1, 100_000),
+                reader.mebibytes(Setting.MAX_PACKET_SIZE, 1, 1024),
+                reader.duration(Setting.HANDSHAKE_TIMEOUT, Duration.ofMillis(500), Duration.ofMinutes(10)),
+                reader.duration(Setting.IDLE_TIMEOUT, Duration.ofSeconds(1), Duration.ofDays(365)),
+                reader.duration(Setting.INTERACTIVE_TIMEOUT, Duration.ofSeconds(1), Duration.ofDays(365)),
+                reader.duration(Setting.SLOW_READER_TIMEOUT, Duration.ofSeconds(1), Duration.ofDays(1)),
+                reader.duration(Setting.ENGINE_IDLE_TIMEOUT, Duration.ofMillis(100), Duration.ofDays(365)));
+    }
+
+    private static EngineConfig engine(SettingReader reader) {
+        Optional<Path> binary = optionalPath(reader, Setting.ENGINE_BINARY);
+        if (binary.isPresent() && !Files.isExecutable(binary.get())) {
+            reader.problem(Setting.ENGINE_BINARY, "an executable program");
+        }
+        Optional<Path> jar = readable(reader, Setting.ENGINE_JAR);
+        String host = reader.text(Setting.ENGINE_HOST, HOST, "a name or address");
+        Optional<Integer> port = reader.optionalPort(Setting.ENGINE_PORT);
+        String relayHost = reader.text(Setting.RELAY_HOST, HOST, "a name or address");
+        for (Setting managed : List.of(Setting.ENGINE_OPTIONS, Setting.ENGINE_MEMORY)) {
+            if (!host.isEmpty() && reader.given(managed)) {
+                reader.problem(managed, "no value, because ENGINE_HOST names an external engine");
+            }
+        }
+        return new EngineConfig(
+                host.isEmpty() ? Optional.empty() : Optional.of(new EngineConfig.Place(host, port.orElse(3306))),
+                relayHost.isEmpty() ? Optional.empty() : Optional.of(relayHost),
+                binary,
+                jar,
+                host.isEmpty() ? port : Optional.empty(),
+                reader.mebibytes(Setting.ENGINE_MEMORY, 16, 10_000_000),
+                engineOptions(reader),
+                optionalPath(reader, Setting.ENGINE_CACHE).orElseGet(EngineBinaries::userCache));
+    }
+
+    private static List<String> engineOptions(SettingReader reader) {
+        try {
+            return UserOptions.parse(reader.text(Setting.ENGINE_OPTIONS));
+        } catch (IllegalArgumentException e) {
+            reader.problem(Setting.ENGINE_OPTIONS, String.valueOf(e.getMessage()));
+            return List.of();
+        }
+    }
+
+    static Optional<Path> optionalPath(SettingReader reader, Setting setting) {
+        return reader.text(setting).isEmpty()
+                ? Optional.empty()
+                : Optional.of(path(reader, setting).toAbsolutePath().normalize());
+    }
+
+    private static Path path(SettingReader reader, Setting setting) {
+        try {
+            return Path.of(reader.text(setting));
+        } catch (InvalidPathException e) {
+            reader.problem(setting, "a path; " + e.getReason());
+            return Path.of("");
+        }
+    }
+
+    private static String hostName() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            return "localhost"; // a machine without a name; set NODE_NAME and ADVERTISE_HOST there
+        }
+    }
+
+    /**
+     * Returns an address of this machine that is not loopback. The host name is only the last resort, because the short
+     * name of a container or pod does not resolve on other machines.
+     */
+    private static String ownAddress() {
+        try {
+            InetAddress named = InetAddress.getLocalHost();
+            if (!named.isLoopbackAddress()) {
+                return named.getHostAddress();
+            }
+        } catch (UnknownHostException e) {
+            // The interfaces may still have an address.
+        }
+        try (DatagramSocket socket = new DatagramSocket()) {
+            socket.connect(
+                    new InetSocketAddress(DOCUMENTATION_ADDRESS, 9)); // selects the default route and sends nothing
+            return socket.getLocalAddress().isAnyLocalAddress()
+                    ? hostName()
+                    : socket.getLocalAddress().getHostAddress();
+        } catch (IOException | UncheckedIOException e) {
+            return hostName();
+        }
+    }
+}

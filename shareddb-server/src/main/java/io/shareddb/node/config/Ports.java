@@ -1,0 +1,24 @@
+package io.shareddb.node.config;
+
+import java.util.regex.Pattern;
+
+/**
+ * The addresses of a node.
+ *
+ * @param bindAddress the address on which all ports listen
+ * @param advertiseHost the name or address at which other nodes reach this node
+ * @param mysql the port for MySQL clients
+ * @param advertisedMysql that port as other machines reach it
+ * @param api the port for other nodes
+ * @param advertisedApi that port as other nodes reach it
+ * @param ui the port of the web UI and the management API
+ */
+public record Ports(
+        String bindAddress, String advertiseHost, int mysql, int advertisedMysql, int api, int advertisedApi, int ui) {
+    private static final Pattern LOOPBACK = Pattern.compile("127\\.[0-9.]+|::1|localhost");
+
+    /** Tells whether only this machine can reach the ports. */
+    public boolean isLoopback() {
+        return LOOPBACK.matcher(bindAddress).matches();
+    }
+}

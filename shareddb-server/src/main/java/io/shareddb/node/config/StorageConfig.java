@@ -1,0 +1,50 @@
+package io.shareddb.node.config;
+
+import io.shareddb.cluster.storage.StorageLimits;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** The rules of the settings that say what a node may take of its disk. Stateless. */
+final class StorageConfig {
+    private static final long MIN_LOG_BYTES = 16_000_000; // eight segments of 2 MB
+    private static final long MIN_REFUSE_BYTES = 128_000_000; // less, and the log's next file may not fit
+
+    private StorageConfig() {}
+
+    static StorageLimits read(SettingReader reader, Path dataDirectory) {
+        return read(reader, diskBytes(dataDirectory));
+    }
+
+    /** Reads the limits. The defaults shrink with {@code diskBytes}, so that an empty small disk is not nearly full. */
+    static StorageLimits read(SettingReader reader, long diskBytes) {
+        long refuse = size(reader, Setting.DISK_REFUSE, MIN_REFUSE_BYTES, Math.min(diskBytes / 100 * 8, 512_000_000));
+        long warn = size(
+                reader,
+                Setting.DISK_WARN,
+                MIN_REFUSE_BYTES,
+                Math.max(refuse, Math.min(diskBytes / 100 * 15, 2_000_000_000)));
+        if (warn < refuse) {
+            reader.problem(Setting.DISK_WARN, "at least DISK_REFUSE, which is " + refuse / 1_000_000 + "MB");
+        }
+        return new StorageLimits(
+                size(reader, Setting.HISTORY_RETENTION_SIZE, MIN_LOG_BYTES, Math.min(diskBytes / 5, 4_000_000_000L)),
+                reader.duration(Setting.HISTORY_RETENTION_AGE, Duration.ofMinutes(1), Duration.ofDays(3650)),
+                warn,
+                refuse);
+    }
+
+    private static long size(SettingReader reader, Setting setting, long min, long byDefault) {
+        return reader.given(setting) ? reader.bytes(setting, min) : Math.max(min, byDefault);
+    }
+
+    /** Returns the size of the file system on which {@code directory} is, or will be created. */
+    private static long diskBytes(Path directory) {
+        for (Path path = directory; path != null; path = path.getParent()) {
+            long bytes = path.toFile().getTotalSpace();
+            if (bytes > 0) {
+                return bytes;
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+}

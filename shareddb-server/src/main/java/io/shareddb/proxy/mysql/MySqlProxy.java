@@ -1,0 +1,326 @@
+package io.shareddb.proxy.mysql;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.cluster.role.Clients;
+import io.shareddb.cluster.role.RoleView;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.protocol.auth.AuthWorker;
+import io.shareddb.protocol.transport.EventLoops;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.config.ProxyMetrics;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.ApiLogin;
+import io.shareddb.proxy.mysql.auth.FailedLogins;
+import io.shareddb.proxy.mysql.auth.PeerCredentials;
+import io.shareddb.proxy.mysql.backend.BackendPool;
+import io.shareddb.proxy.mysql.backend.EngineConnector;
+import io.shareddb.proxy.mysql.cluster.ClusterAccess;
+import io.shareddb.proxy.mysql.cluster.CommitGate;
+import io.shareddb.proxy.mysql.cluster.EngineCache;
+import io.shareddb.proxy.mysql.session.BinlogReaders;
+import io.shareddb.proxy.mysql.session.CrashSuspects;
+import io.shareddb.proxy.mysql.session.IdleWatch;
+import io.shareddb.proxy.mysql.session.NodeMemory;
+import io.shareddb.proxy.mysql.session.ProxyContext;
+import io.shareddb.proxy.mysql.session.ProxySession;
+import io.shareddb.proxy.mysql.session.ReadProgress;
+import io.shareddb.proxy.mysql.session.SessionMonitor;
+import io.shareddb.proxy.mysql.session.SessionRegistry;
+import io.shareddb.proxy.mysql.session.WorkCount;
+import io.shareddb.proxy.mysql.sql.StatementShapes;
+import io.shareddb.proxy.stats.StatementStatistics;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The MySQL endpoint of a node. Thread-safe.
+ *
+ * <pre>
+ * try (MySqlProxy proxy = MySqlProxy.start(config, cluster, gate, Accounts.single(credentials), PeerCredentials.of(key))) {
+ *     proxy.port();
+ * }
+ * </pre>
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+public final class MySqlProxy implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(MySqlProxy.class);
+    private static final int LOW_WATER_BYTES = 8 << 10;
+    private static final int HIGH_WATER_BYTES = 32 << 10; // the kernel's socket buffer smooths the rest
+    private static final int BACKLOG = 1024;
+    private static final int MAX_DIGESTS = 1_000;
+    private static final Duration LAST_ANSWERS = Duration.ofSeconds(3);
+
+    private final ProxyContext context;
+    private final AtomicReference<ProxyConfig> config;
+    private final EventLoopGroup loops;
+    private final ExecutorService authExecutor;
+    private final int port; // 0 if the system chooses it
+    private @Nullable Channel listener; // guarded by this
+    private boolean closed; // guarded by this
+    private final ClusterAccess.Registration registration;
+
+    private MySqlProxy(
+            ProxyContext context,
+            AtomicReference<ProxyConfig> config,
+            EventLoopGroup loops,
+            ExecutorService authExecutor) {
+        this.context = context;
+        this.config = config;
+        this.loops = loops;
+        this.authExecutor = authExecutor;
+        this.port = context.config().port();
+        this.registration = context.cluster().onChange(this::roleChanged);
+    }
+
+    /**
+     * Starts to listen.
+     *
+     * @throws IOException naming the address when it cannot be had
+     */
+    public static MySqlProxy start(
+            ProxyConfig config, ClusterAccess cluster, CommitGate gate, Accounts accounts, PeerCredentials peers)
+            throws IOException {
+        MySqlProxy proxy = create(config, cluster, gate, accounts, peers);
+        try {
+            proxy.listen();
+            return proxy;
+        } catch (IOException | RuntimeException e) {
+            proxy.close();
+            throw e;
+        }
+    }
+
+    /** Creates a proxy whose port stays closed until {@link #listen}. */
+    public static MySqlProxy create(
+            ProxyConfig config, ClusterAccess cluster, CommitGate gate, Accounts accounts, PeerCredentials peers) {
+        SecureRandom random = new SecureRandom();
+        ThreadPoolExecutor authExecutor = new ThreadPoolExecutor(
+                1,
+                1,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(1000),
+                new DefaultThreadFactory("proxy-auth", true));
+        authExecutor.allowCoreThreadTimeOut(true);
+        SessionRegistry sessions = new SessionRegistry(random);
+        ProxyMetrics metrics = new ProxyMetrics();
+        BackendPool pool = new BackendPool(config.times().engineIdle().dividedBy(2), metrics, () -> cluster.history()
+                .accountsSeq());
+        AtomicReference<ProxyConfig> current = new AtomicReference<>(config);
+        ProxyContext context = new ProxyContext(
+                current::get,
+                cluster,
+                new EngineCache(cluster),
+                new EngineConnector(),
+                new StatementShapes(),
+                gate,
+                accounts,
+                peers,
+                ApiLogin.create(random),
+                metrics,
+                new StatementStatistics(MAX_DIGESTS, System::currentTimeMillis),
+                sessions,
+                new NodeMemory(Runtime.getRuntime().maxMemory()),
+                new ReadProgress(cluster.history(), config.times().ownWriteWait()),
+                new CrashSuspects(System::nanoTime),
+                pool,
+                new IdleWatch(config, sessions, pool),
+                new FailedLogins(System::nanoTime),
+                new BinlogReaders(),
+                new AuthWorker(authExecutor),
+                checker(),
+                random);
+        EventLoopGroup loops = EventLoops.start(config.eventLoops(), "proxy");
+        context.idle().start(loops);
+        return new MySqlProxy(context, current, loops, authExecutor);
+    }
+
+    /**
+     * Opens the port, unless it is open or the proxy is closed. The first call blocks briefly, and must not come from
+     * an event loop of this proxy.
+     *
+     * @throws IOException if the address is not available; the message names it
+     */
+    public synchronized void listen() throws IOException {
+        if (listener == null && !closed) {
+            listener = bind(context, loops);
+            log.info(
+                    "listening for clients: address={} maxConnections={} sockets={}",
+                    listener.localAddress(),
+                    context.config().limits().maxConnections(),
+                    EventLoops.kind(loops));
+        }
+    }
+
+    /** One thread bounds the heap that checks take. The budget of long statements bounds the queue. */
+    private static Executor checker() {
+        return new ThreadPoolExecutor(
+                0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory("proxy-check", true));
+    }
+
+    private static Channel bind(ProxyContext context, EventLoopGroup loops) throws IOException {
+        ProxyConfig config = context.config();
+        var bound = new ServerBootstrap()
+                .group(loops)
+                .channel(EventLoops.serverChannel(loops))
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(
+                        ChannelOption.WRITE_BUFFER_WATER_MARK,
+                        new WriteBufferWaterMark(LOW_WATER_BYTES, HIGH_WATER_BYTES))
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        new Admission(context).accept(channel);
+                    }
+                })
+                .bind(new InetSocketAddress(config.host(), config.port()))
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw new IOException(
+                    "cannot listen for clients on " + config.host() + ":" + config.port() + ": "
+                            + bound.cause().getMessage(),
+                    bound.cause());
+        }
+        return bound.channel();
+    }
+
+    private void roleChanged(RoleView view) {
+        context.pool().clear();
+        if (!view.writable()) {
+            context.progress().seen(context.cluster().history().committedSeq()); // what it acknowledged while it led
+        }
+        if (!view.readable()) {
+            context.progress().engineLost();
+        }
+        for (ProxySession session : context.sessions().all()) {
+            session.channel()
+                    .eventLoop()
+                    .execute(() -> session.roleChanged(context.cluster().role()));
+        }
+    }
+
+    /** Takes limits, times and the consistency of reads from {@code other}; connected clients stay. */
+    public void change(ProxyConfig other) {
+        config.updateAndGet(now -> now.with(other.limits()).with(other.times()).with(other.consistency()));
+    }
+
+    /** Returns the TCP port. If the configuration leaves the choice to the system, it is 0 before {@link #listen}. */
+    public synchronized int port() {
+        return port != 0 || listener == null ? port : ((InetSocketAddress) listener.localAddress()).getPort();
+    }
+
+    /** How the management API of this node logs in here. */
+    public ApiLogin apiLogin() {
+        return context.api();
+    }
+
+    /** What sessions are at on this node's engine. */
+    public Clients clients() {
+        WorkCount work = new WorkCount(context.sessions());
+        return new Clients() {
+            @Override
+            public void beforeWrites(EngineProcess engine) {
+                context.cluster().restoreFence().ifPresent(fence -> fence.inspect(engine.access()));
+            }
+
+            @Override
+            public int writers() {
+                return context.metrics().writers().take();
+            }
+
+            @Override
+            public int lostStatements() {
+                return (int) context.metrics().lostWithEngine.sumThenReset();
+            }
+
+            @Override
+            public CompletionStage<Work> work() {
+                return work.now();
+            }
+        };
+    }
+
+    /** What its sessions do. */
+    public SessionMonitor monitor() {
+        return new SessionMonitor(context.sessions());
+    }
+
+    /** Who may log in, and do what to others' sessions. */
+    public Accounts accounts() {
+        return context.accounts();
+    }
+
+    /** What statements cost. */
+    public StatementStatistics statistics() {
+        return context.statistics();
+    }
+
+    /** What it counts and times. */
+    public ProxyMetrics metrics() {
+        return context.metrics();
+    }
+
+    /** Clients that have logged in; peers are none. */
+    public int clientCount() {
+        return context.sessions().clients();
+    }
+
+    /** Clients and peers that are logged in or about to be. */
+    public int sessions() {
+        return context.sessions().all().size();
+    }
+
+    /** Stops listening, lets each client have the answer that it waits for, three seconds at most, and hangs up. */
+    @Override
+    public void close() {
+        registration.close();
+        stopListening().ifPresent(open -> open.close().awaitUninterruptibly());
+        for (ProxySession session : context.sessions().all()) {
+            session.channel().eventLoop().execute(session::shutDown);
+        }
+        awaitSessions();
+        loops.shutdownGracefully(50, Duration.ofSeconds(5).toMillis(), TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly(Duration.ofSeconds(6).toMillis());
+        authExecutor.shutdownNow();
+    }
+
+    private synchronized Optional<Channel> stopListening() {
+        closed = true;
+        return Optional.ofNullable(listener);
+    }
+
+    private void awaitSessions() {
+        CountDownLatch never = new CountDownLatch(1);
+        long end = System.nanoTime() + LAST_ANSWERS.toNanos();
+        try {
+            while (!context.sessions().all().isEmpty() && System.nanoTime() - end < 0) {
+                boolean unused = never.await(10, TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.shareddb.proxy.mysql.accounts;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.admin.AccountReader;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices when clients cannot log in any more, because no account is left for them. Looks after each change of
+ * accounts. Thread-safe.
+ */
+public final class LoginCheck implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(LoginCheck.class);
+    private static final int LOOK_SECONDS = 2;
+    private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "::1");
+    private static final String REMEDY =
+            "; to create an account, run 'shareddb account reset-password' on a node's machine";
+
+    private final Predicate<String> admitted;
+    private final BooleanSupplier remoteClients;
+    private final Supplier<Optional<EngineAccounts.Source>> engine;
+    private final LongSupplier accountsSeq;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("login-check", true));
+    private long checkedSeq = -1; // this check's thread only
+    private volatile Optional<String> trouble = Optional.empty();
+
+    /**
+     * Begins to look.
+     *
+     * @param admitted says which names may log in
+     * @param remoteClients clients of other machines may connect
+     * @param engine this node's, empty while it does not run
+     * @param accountsSeq the last change of accounts in the history
+     */
+    public LoginCheck(
+            Predicate<String> admitted,
+            BooleanSupplier remoteClients,
+            Supplier<Optional<EngineAccounts.Source>> engine,
+            LongSupplier accountsSeq) {
+        this.admitted = admitted;
+        this.remoteClients = remoteClients;
+        this.engine = engine;
+        this.accountsSeq = accountsSeq;
+        var unused = thread.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Why clients cannot log in, and what to do; empty if they can, or while that is not known. */
+    public Optional<String> trouble() {
+        return trouble;
+    }
+
+    private void look() {
+        long seq = accountsSeq.getAsLong();
+        if (seq == checkedSeq && trouble.isEmpty()) {
+            return;
+        }
+        try {
+            Optional<EngineAccounts.Source> source = engine.get();
+            if (source.isPresent()) {
+                trouble = find(source.get());
+                checkedSeq = seq;
+            }
+        } catch (SQLException | RuntimeException e) { // the engine ends at this moment
+            log.debug("accounts cannot be looked at now: {}", e.toString());
+        }
+    }
+
+    private Optional<String> find(EngineAccounts.Source source) throws SQLException {
+        try (Connection connection = source.administration().getConnection()) {
+            prepare(connection, source);
+            if (!AccountReader.any(connection, this::isUsable)) {
+                return Optional.of(NodeStatus.LOCKED_OUT + ": no account has a password that can be checked" + REMEDY);
+            }
+            return !remoteClients.getAsBoolean()
+                            || AccountReader.any(
+                                    connection, account -> isUsable(account) && !THIS_MACHINE.contains(account.host()))
+                    ? Optional.empty()
+                    : Optional.of("remote clients cannot log in: all accounts are limited to this machine" + REMEDY);
+        }
+    }
+
+    private static void prepare(Connection connection, EngineAccounts.Source source) throws SQLException {
+        for (String first : source.preparations()) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(first);
+            }
+        }
+    }
+
+    private boolean isUsable(AccountReader.Account account) {
+        StoredAccount stored = StoredAccount.of(account);
+        return !account.locked()
+                && !account.user().equals(EngineAccess.OPERATOR)
+                && admitted.test(account.user())
+                && stored.checkable()
+                && stored.credential().isPresent();
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

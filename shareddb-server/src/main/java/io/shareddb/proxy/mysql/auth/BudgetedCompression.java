@@ -1,0 +1,67 @@
+package io.shareddb.proxy.mysql.auth;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.protocol.wire.Compression;
+import io.shareddb.protocol.wire.MalformedPacketException;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Counts the packets that are being decompressed against a budget of the node. Event loop only.
+ *
+ * @param memory has a permit for each KB that all connections may use
+ * @param stateKilobytes what the algorithm and one inflated piece take for any packet
+ * @param hasWindow whether the sender chooses the size of the algorithm's window, which can then hold all output
+ */
+record BudgetedCompression(Compression algorithm, Semaphore memory, int stateKilobytes, boolean hasWindow)
+        implements Compression {
+
+    static BudgetedCompression zlib(Semaphore memory) {
+        return new BudgetedCompression(Compression.zlib(), memory, 110, false);
+    }
+
+    static BudgetedCompression zstd(int level, Semaphore memory) {
+        return new BudgetedCompression(ZstdCompression.ofLevel(level), memory, 470, true);
+    }
+
+    @Override
+    public boolean compress(ByteBuf in, ByteBuf out) {
+        return algorithm.compress(in, out);
+    }
+
+    @Override
+    public Decompressor decompressor() {
+        return new Counted(algorithm.decompressor());
+    }
+
+    private final class Counted implements Decompressor {
+        private final Decompressor decompressor;
+        private long windowBytes;
+        private int permits;
+
+        Counted(Decompressor decompressor) {
+            this.decompressor = decompressor;
+        }
+
+        @Override
+        public boolean decompress(ByteBuf in, ByteBuf out) {
+            int before = out.writerIndex();
+            if (decompressor.decompress(in, out)) {
+                return true; // a packet that arrives at once keeps no memory
+            }
+            windowBytes += hasWindow ? out.writerIndex() - before : 0;
+            int missing = stateKilobytes + (int) (windowBytes >> 10) - permits;
+            if (!memory.tryAcquire(missing)) {
+                throw new MalformedPacketException("compressed packets in progress fill half of the operator's heap;"
+                        + " try again, or give the node more memory");
+            }
+            permits += missing;
+            return false;
+        }
+
+        @Override
+        public void close() {
+            decompressor.close();
+            memory.release(permits);
+        }
+    }
+}

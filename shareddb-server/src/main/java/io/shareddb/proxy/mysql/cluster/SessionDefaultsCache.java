@@ -1,0 +1,66 @@
+package io.shareddb.proxy.mysql.cluster;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The {@link SessionDefaults} of this node's engine as they were read last. Thread-safe; does not block. */
+public final class SessionDefaultsCache {
+    private static final Logger log = LoggerFactory.getLogger(SessionDefaultsCache.class);
+
+    private static final Duration FRESH = Duration.ofSeconds(5);
+    private static final Duration QUERY_LIMIT = Duration.ofSeconds(2);
+
+    private final Supplier<Optional<DataSource>> engine;
+    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
+            0,
+            1,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory("session-defaults", true));
+    private final AtomicLong askedNanos = new AtomicLong(System.nanoTime() - FRESH.toNanos());
+    private volatile SessionDefaults last = SessionDefaults.UNCHANGED;
+
+    /** {@code engine} is empty while it does not run. */
+    public SessionDefaultsCache(Supplier<Optional<DataSource>> engine) {
+        this.engine = engine;
+    }
+
+    /** For a session that begins now. Has old values read again for the next one. */
+    public SessionDefaults get() {
+        long asked = askedNanos.get();
+        long now = System.nanoTime();
+        if (now - asked > FRESH.toNanos() && askedNanos.compareAndSet(asked, now)) {
+            thread.execute(this::read);
+        }
+        return last;
+    }
+
+    /** Reads them now. Never fails. */
+    public CompletionStage<Void> refresh() {
+        return CompletableFuture.runAsync(this::read, thread);
+    }
+
+    private void read() {
+        engine.get().ifPresent(source -> {
+            try (AdminSession session = AdminSession.open(source, QUERY_LIMIT)) {
+                last = SessionDefaults.read(session);
+            } catch (EngineException e) {
+                log.debug("the engine does not tell its global variables: {}", e.toString());
+            }
+        });
+    }
+}

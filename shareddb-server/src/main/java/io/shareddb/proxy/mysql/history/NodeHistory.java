@@ -1,0 +1,119 @@
+package io.shareddb.proxy.mysql.history;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.api.operation.RepeatedTask;
+import io.shareddb.engine.mysql.history.HistoryIndex;
+import io.shareddb.engine.mysql.history.TransactionHistory;
+import io.shareddb.engine.mysql.origin.Origin;
+import io.shareddb.engine.mysql.origin.OriginJournal;
+import io.shareddb.engine.mysql.outcome.CommitOutcomes;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.position.Gtid;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The history's parts on one node, and their threads. These read the log and are never interrupted. Thread-safe. */
+public final class NodeHistory implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NodeHistory.class);
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final int MOST_QUESTIONS = 1_000;
+    private static final int STOP_SECONDS = 5;
+
+    private final LogArchive archive;
+    private final boolean recordsStatements;
+    private final HistoryIndex index;
+    private final TransactionHistory transactions;
+    private final OriginJournal origins;
+    private final CommitOutcomes outcomes;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final ScheduledExecutorService upkeep =
+            Executors.newScheduledThreadPool(2, new DefaultThreadFactory("history", true));
+    private final ThreadPoolExecutor questions = new ThreadPoolExecutor(
+            2,
+            2,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(MOST_QUESTIONS),
+            new DefaultThreadFactory("outcomes", true));
+
+    /** Nothing runs before {@link #start}. {@code directory} must go whenever the log is replaced. */
+    public NodeHistory(
+            NodeId own, Path directory, LogArchive archive, CommitOutcomes.Leader leader, boolean recordsStatements)
+            throws IOException {
+        this.archive = archive;
+        this.recordsStatements = recordsStatements;
+        index = new HistoryIndex(directory.resolve("history"), archive);
+        transactions = new TransactionHistory(archive, index, PATIENCE);
+        origins = new OriginJournal(directory.resolve("origins"));
+        outcomes = new CommitOutcomes(own, archive, transactions, leader, questions);
+        questions.allowCoreThreadTimeOut(true);
+    }
+
+    /** Keeps index and origins up to date from now on. The log has started. */
+    public void start() {
+        RepeatedTask.schedule(upkeep, TICK, "index the history", () -> {
+            Throttle throttle = new Throttle(() -> archive.committed().logIndex(), closed);
+            while (index.update(throttle)) {
+                throttle.run();
+            }
+        });
+        RepeatedTask.schedule(upkeep, TICK, "store the origins of transactions", () -> {
+            origins.dropBefore(archive.firstSeq());
+            origins.flush();
+        });
+    }
+
+    public TransactionHistory transactions() {
+        return transactions;
+    }
+
+    public OriginJournal origins() {
+        return origins;
+    }
+
+    public CommitOutcomes outcomes() {
+        return outcomes;
+    }
+
+    /** Whether origins include the text of statements. */
+    public boolean recordsStatements() {
+        return recordsStatements;
+    }
+
+    /** A client of this node's engine has just committed {@code gtid}, and the log has it. Does not block. */
+    public void committed(Gtid gtid, Origin origin) {
+        long seq = archive.recentSeq(gtid);
+        if (seq > 0) {
+            origins.record(seq, origin);
+        }
+    }
+
+    /** Call before the log is closed. */
+    @Override
+    public void close() {
+        upkeep.shutdown();
+        closed.countDown();
+        questions.shutdown();
+        try {
+            if (upkeep.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+                origins.flush();
+            }
+        } catch (IOException e) {
+            log.warn("the origins of the last transactions are lost: {}", FailureText.of(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.shareddb.proxy.mysql.history;
+
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Slows down the thread that runs it: to 2 % of a core while the log grows, else to half a core. One thread. Throws
+ * {@link CancellationException} when the node stops.
+ */
+final class Throttle implements Runnable {
+    private static final long SLICE_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long LONGEST_PAUSE_NANOS = Duration.ofSeconds(3).toNanos();
+    private static final int PAUSES_WHILE_BUSY = 48;
+
+    private final LongSupplier logIndex;
+    private final CountDownLatch closed;
+    private long sliceStart = System.nanoTime();
+    private long seenIndex;
+
+    Throttle(LongSupplier logIndex, CountDownLatch closed) {
+        this.logIndex = logIndex;
+        this.closed = closed;
+        this.seenIndex = logIndex.getAsLong();
+    }
+
+    @Override
+    public void run() {
+        long worked = System.nanoTime() - sliceStart;
+        if (worked < SLICE_NANOS) {
+            return;
+        }
+        pause(worked);
+        if (logIndex.getAsLong() != seenIndex) {
+            pause(worked * PAUSES_WHILE_BUSY);
+        }
+        seenIndex = logIndex.getAsLong();
+        sliceStart = System.nanoTime();
+    }
+
+    private void pause(long nanos) {
+        try {
+            if (!closed.await(Math.min(nanos, LONGEST_PAUSE_NANOS), TimeUnit.NANOSECONDS)) {
+                return;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        throw new CancellationException("the node is stopping");
+    }
+}

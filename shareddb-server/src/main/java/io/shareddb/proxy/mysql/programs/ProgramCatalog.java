@@ -1,0 +1,107 @@
+package io.shareddb.proxy.mysql.programs;
+
+import io.shareddb.engine.mysql.admin.Content;
+import io.shareddb.engine.mysql.sql.NameKey;
+import io.shareddb.engine.mysql.sql.UsedNames;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** The routines, views and tables with triggers that have {@link SessionEffects}. Immutable once it is read. */
+final class ProgramCatalog {
+    static final ProgramCatalog EMPTY = new ProgramCatalog();
+
+    private static final int MAX_BODY_CHARS = 1 << 20;
+    private static final Set<String> WRITES = Set.of("insert", "update", "delete", "replace", "load");
+    private static final String ROUTINES = "SELECT routine_schema, routine_name, LEFT(routine_definition, %d), 0"
+            + " FROM information_schema.routines WHERE routine_schema";
+    private static final String TRIGGERS = "SELECT trigger_schema, event_object_table, LEFT(action_statement, %d), 1"
+            + " FROM information_schema.triggers WHERE trigger_schema";
+    private static final String VIEWS = "SELECT table_schema, table_name, LEFT(view_definition, %d), 0"
+            + " FROM information_schema.views WHERE table_schema";
+
+    private final Map<String, Map<Place, SessionEffects>> byName = new HashMap<>();
+
+    /** With {@code onWrite}, only statements that change rows have the effects. */
+    private record Place(String database, boolean onWrite) {}
+
+    private ProgramCatalog() {}
+
+    /** Bodies may not fit into memory. They are read again until no caller inherits anything new. Blocks. */
+    static ProgramCatalog read(Connection connection) throws SQLException {
+        ProgramCatalog catalog = new ProgramCatalog();
+        boolean grown = true;
+        while (grown) {
+            grown = catalog.read(connection, ROUTINES);
+            grown |= catalog.read(connection, TRIGGERS);
+            grown |= !catalog.isEmpty() && catalog.read(connection, VIEWS);
+        }
+        return catalog;
+    }
+
+    private boolean read(Connection connection, String query) throws SQLException {
+        boolean grown = false;
+        try (Statement statement = connection.createStatement()) {
+            statement.setFetchSize(Integer.MIN_VALUE); // row by row
+            try (ResultSet rows = statement.executeQuery(String.format(Locale.ROOT, query, MAX_BODY_CHARS) + " NOT IN "
+                    + Content.SYSTEM + " LIMIT " + Long.MAX_VALUE)) {
+                while (rows.next()) {
+                    String database = NameKey.of(rows.getString(1));
+                    String name = NameKey.of(rows.getString(2));
+                    String body = Objects.requireNonNullElse(rows.getString(3), "");
+                    Set<String> names = isEmpty() ? Set.of() : UsedNames.anywhereIn(body);
+                    grown |= add(
+                            name,
+                            new Place(database, rows.getBoolean(4)),
+                            SessionEffects.of(body).plus(effects(names, database, writes(names))));
+                    if (query.equals(VIEWS)) {
+                        grown |= add(name, new Place(database, true), effects(names, database, true));
+                    }
+                }
+            }
+        }
+        return grown;
+    }
+
+    private boolean add(String name, Place place, SessionEffects effects) {
+        if (effects.isEmpty()) {
+            return false;
+        }
+        Map<Place, SessionEffects> places = byName.computeIfAbsent(name, unused -> new HashMap<>(2));
+        SessionEffects before = places.getOrDefault(place, SessionEffects.NONE);
+        return !before.equals(places.merge(place, effects, SessionEffects::plus));
+    }
+
+    boolean isEmpty() {
+        return byName.isEmpty();
+    }
+
+    boolean isNamedIn(String text) {
+        return !isEmpty() && UsedNames.anywhereIn(text).stream().anyMatch(byName::containsKey);
+    }
+
+    static boolean writes(Set<String> names) {
+        return WRITES.stream().anyMatch(names::contains);
+    }
+
+    /** Of code that uses {@code names} in {@code database}; all are {@linkplain NameKey keys}. */
+    SessionEffects effects(Set<String> names, String database, boolean writes) {
+        SessionEffects all = SessionEffects.NONE;
+        for (String name : names) {
+            for (var entry : byName.getOrDefault(name, Map.of()).entrySet()) {
+                Place place = entry.getKey();
+                if ((writes || !place.onWrite())
+                        && (place.database().equals(database) || names.contains(place.database()))) {
+                    all = all.plus(entry.getValue());
+                }
+            }
+        }
+        return all;
+    }
+}

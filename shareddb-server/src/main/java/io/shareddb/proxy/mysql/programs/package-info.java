@@ -1,0 +1,8 @@
+/**
+ * Locks and user variables that routines and triggers leave in a session. Engines do not report them, so the bodies are
+ * read. Start at {@link io.shareddb.proxy.mysql.programs.ProgramState}.
+ */
+@NullMarked
+package io.shareddb.proxy.mysql.programs;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,209 @@
+package io.shareddb.proxy.mysql.session;
+
+import io.shareddb.proxy.config.ProxyMetrics;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.sql.Statement.Kind;
+import io.shareddb.proxy.mysql.state.SessionConnections;
+import io.shareddb.proxy.mysql.state.SessionState;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+
+/** What becomes of a session whose connection is gone, and what its client is told. Event loop only. */
+final class ConnectionLossHandler {
+    private final ProxySession session;
+    private final ProxyMetrics metrics;
+    private final SessionConnections links;
+    private boolean engineLost; // a peer's: what went with it is for its client's proxy to tell
+
+    ConnectionLossHandler(ProxySession session, SessionConnections links) {
+        this.session = session;
+        this.metrics = session.context().metrics();
+        this.links = links;
+    }
+
+    /** Tells the client what was lost with an earlier connection, instead of executing anything. */
+    boolean report(Request request) {
+        if (engineLost) {
+            if (request.form() == null) {
+                session.close();
+            } else {
+                session.refuseAndClose(ProxyErrors.notLeading());
+            }
+            return true;
+        }
+        SessionState state = session.state();
+        if (state.stateLost() || (state.sequenceValuesLost() && InsertIdUse.namesSequenceValue(request))) {
+            session.refuseAndClose(ProxyErrors.stateLost());
+            return true;
+        }
+        if (state.insertIdLost() && InsertIdUse.isLikely(request)) {
+            session.refuseAndClose(ProxyErrors.insertIdLost());
+            return true;
+        }
+        if (!state.transactionLost() || request.command() < 0) {
+            return false;
+        }
+        state.transactionLossReported();
+        if (request.statement().kind() == Kind.ROLLBACK) {
+            return false;
+        }
+        metrics.rollbacks.increment();
+        session.fail(ProxyErrors.rolledBack());
+        return true;
+    }
+
+    /** {@code backend} is gone, or is given up now. */
+    void lose(Backend backend) {
+        InFlightCommand open = session.inFlight();
+        boolean inTransaction = session.state().inTransaction();
+        giveUp(backend);
+        if (open == null || open.backend() != backend) {
+            backend.close();
+        } else if (open.isHeld()) {
+            backend.detach();
+            open.resolve();
+        } else {
+            session.endInFlight();
+            abandon(open, backend.route().link() == ConnectionRole.WRITER, inTransaction);
+            backend.close();
+        }
+    }
+
+    private void giveUp(Backend backend) {
+        if (backend.route().link() == ConnectionRole.WRITER && links.has(backend)) {
+            engineLost |= session.isPeer();
+            session.state().writerLost();
+            session.tokens().release();
+        }
+        links.forget(backend);
+    }
+
+    /** Ends the session's command in flight, whose connection is given up. */
+    void end(InFlightCommand open, Outcome outcome) {
+        session.endInFlight();
+        giveUp(open.backend());
+        tell(open, outcome);
+        open.backend().close();
+        open.stream().cancel();
+    }
+
+    /** The leader says that it leads no more and has not touched the command of {@code refused}. */
+    void notExecuted(InFlightCommand refused) {
+        session.endInFlight();
+        giveUp(refused.backend());
+        refused.backend().close();
+        if (refused.request().large()) { // most of it is gone
+            metrics.rollbacks.increment();
+            session.state().transactionLossReported();
+            session.fail(ProxyErrors.rolledBack());
+        } else {
+            metrics.retried.increment();
+            session.dispatchAgain(refused.request());
+        }
+    }
+
+    /**
+     * Tells the client what became of a command whose connection is gone. It is never executed again: perhaps it is
+     * what ended the engine, and would end the next one too.
+     */
+    private void abandon(InFlightCommand open, boolean isWriter, boolean inTransaction) {
+        if (open.backend().isLost() && !session.isKilled()) {
+            suspect(open.request());
+            if (open.backend().route().local()) {
+                metrics.lostWithEngine.increment();
+            }
+        }
+        if (session.isKilled()) {
+            tell(open, Outcome.KILLED);
+        } else if (isWriter && mayCommit(open.request(), inTransaction)) {
+            tell(open, Outcome.UNKNOWN);
+        } else {
+            tell(open, isWriter && inTransaction ? Outcome.ROLLED_BACK : Outcome.CONNECTION_LOST);
+        }
+    }
+
+    /** An engine ended while it executed {@code request}. */
+    void suspect(Request request) {
+        request.fingerprint().ifPresent(session.context().suspects()::lost);
+    }
+
+    private static boolean mayCommit(Request request, boolean inTransaction) {
+        return (request.refusedLocally() && !inTransaction)
+                || request.statement().mayCommit(inTransaction);
+    }
+
+    /**
+     * Whether {@code backend} executes what neither writes nor belongs to a transaction: its answer is right although
+     * another node leads meanwhile.
+     */
+    boolean mayFinish(Backend backend) {
+        InFlightCommand open = session.inFlight();
+        boolean inTransaction = session.state().inTransaction();
+        return open != null
+                && open.backend() == backend
+                && !open.isHeld()
+                && !inTransaction
+                && !mayCommit(open.request(), false);
+    }
+
+    /** Tells whether closing {@code backend} now would leave the outcome of its command unknown. */
+    boolean wouldBeUnknown(Backend backend) {
+        InFlightCommand open = session.inFlight();
+        return open != null
+                && open.backend() == backend
+                && !open.isHeld()
+                && mayCommit(open.request(), session.state().inTransaction());
+    }
+
+    /** What is known of a command that was under way. */
+    enum Outcome {
+        KILLED,
+        UNKNOWN,
+        ROLLED_BACK,
+        /** There was nothing to commit or to roll back. */
+        CONNECTION_LOST
+    }
+
+    /** Ends the command of {@code open}, which is no longer the session's command in flight. */
+    private void tell(InFlightCommand open, Outcome outcome) {
+        session.recorder().failed(open.request());
+        boolean takesError = open.stream().takesError() && !session.commands().passing();
+        int number = (open.stream().lastSequence() + 1) & 0xff;
+        switch (outcome) {
+            case KILLED -> {
+                // Engines just hang up. After error 1927, drivers would take the connection for intact.
+                if (takesError && session.isPeer()) {
+                    session.refuseAndClose(ProxyErrors.killed(), number);
+                } else {
+                    session.close();
+                }
+            }
+            case UNKNOWN -> {
+                metrics.unknownOutcomes.increment();
+                if (takesError) {
+                    session.refuseAndClose(ProxyErrors.outcomeUnknown(), number);
+                } else {
+                    session.close();
+                }
+            }
+            case CONNECTION_LOST -> {
+                if (takesError) {
+                    session.refuseAndClose(ProxyErrors.connectionLost(), number);
+                } else {
+                    session.close();
+                }
+            }
+            case ROLLED_BACK -> {
+                session.state().transactionLossReported();
+                metrics.rollbacks.increment();
+                if (takesError) {
+                    session.write(ProxyErrors.rolledBack(), number);
+                    session.flush();
+                    session.finish();
+                } else {
+                    session.close();
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.shareddb.proxy.mysql.session;
+
+import io.shareddb.protocol.packet.TextRow;
+import io.shareddb.proxy.mysql.auth.SessionLogin;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Asks the proxies of all other nodes at once, as the account of a session. Event loop only. */
+final class OtherNodes {
+    private OtherNodes() {}
+
+    /**
+     * The rows of all nodes that answer {@code question} within {@code limit}.
+     *
+     * @return never fails; completes on the session's event loop
+     */
+    static CompletionStage<List<TextRow>> ask(ProxySession session, String question, Duration limit) {
+        List<CompletableFuture<List<TextRow>>> answers = session.login().stream()
+                .flatMap(login -> session.context().cluster().otherEndpoints().stream()
+                        .map(node -> ask(session, login, node, question)))
+                .map(answer -> answer.completeOnTimeout(List.of(), limit.toMillis(), TimeUnit.MILLISECONDS))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApplyAsync(
+                        done -> answers.stream()
+                                .flatMap(answer -> answer.join().stream())
+                                .toList(),
+                        session.channel().eventLoop());
+    }
+
+    private static CompletableFuture<List<TextRow>> ask(
+            ProxySession session, SessionLogin login, InetSocketAddress node, String question) {
+        return SideConnection.toPeer(session.context(), node, login, true)
+                .query(session.channel().eventLoop(), question)
+                .exceptionally(unreachable -> List.of())
+                .toCompletableFuture();
+    }
+}

@@ -1,0 +1,105 @@
+package io.shareddb.proxy.mysql.sql;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * {@code KILL [HARD | SOFT] [CONNECTION | QUERY] id}, where the id may be {@code CONNECTION_ID()}.
+ *
+ * @param connectionId 0 to 2^63 - 1; {@link #OWN} for the session's own
+ * @param queryOnly the statement alone, not the connection
+ * @see <a href="https://mariadb.com/kb/en/kill/">manual</a>
+ */
+public record KillStatement(long connectionId, boolean queryOnly) {
+    /** {@code CONNECTION_ID()}. */
+    public static final long OWN = -1;
+
+    private static final int MAX_LENGTH = 1000; // with comments
+
+    /**
+     * Empty for other forms ({@code KILL USER}, {@code KILL QUERY ID}), for what only some engines execute, and for
+     * text that is no such statement. Holds no strings, so that it is the same in every {@code sql_mode}.
+     */
+    public static Optional<KillStatement> parse(CharSequence sql) {
+        if (!mayBeOne(sql)) {
+            return Optional.empty();
+        }
+        Tokenizer.Tokens all = Tokenizer.tokenize(sql);
+        List<Token> tokens = all.list();
+        int at = 0;
+        if (all.executableComments() || tokens.isEmpty() || !tokens.get(at++).isWord("KILL")) {
+            return Optional.empty();
+        }
+        if (at < tokens.size()
+                && (tokens.get(at).isWord("HARD") || tokens.get(at).isWord("SOFT"))) {
+            at++;
+        }
+        boolean queryOnly = at < tokens.size() && tokens.get(at).isWord("QUERY");
+        if (queryOnly || (at < tokens.size() && tokens.get(at).isWord("CONNECTION"))) {
+            at++;
+        }
+        List<Token> id = tokens.subList(
+                Math.min(at, tokens.size()),
+                tokens.get(tokens.size() - 1).isSymbol(";") ? tokens.size() - 1 : tokens.size());
+        if (id.size() == 3
+                && id.get(0).isWord("CONNECTION_ID")
+                && id.get(1).isSymbol("(")
+                && id.get(2).isSymbol(")")) {
+            return Optional.of(new KillStatement(OWN, queryOnly));
+        }
+        if (id.size() != 1 || id.get(0).kind() != Token.Kind.NUMBER) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new KillStatement(Long.parseLong(id.get(0).text()), queryOnly));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * A {@code KILL} whose id may be any expression.
+     *
+     * @param id its text
+     */
+    public record Computed(String id, boolean queryOnly) {
+        private static final Pattern FORM = Pattern.compile(
+                "(?i)\\s*KILL\\s++(?:(?:HARD|SOFT)\\s++)?+(?:(QUERY)\\s++|CONNECTION\\s++)?+(?!(?:ID|USER)\\b)([^;#]+);?\\s*");
+
+        /** Empty for other statements. */
+        public static Optional<Computed> parse(String sql) {
+            return Optional.of(sql)
+                    .filter(KillStatement::mayBeOne)
+                    .map(FORM::matcher)
+                    .filter(Matcher::matches)
+                    .filter(found -> isOneExpression(found.group(2)))
+                    .map(found -> new Computed(found.group(2).strip(), found.group(1) != null));
+        }
+
+        /** It cannot break out of the brackets that it is put in. */
+        private static boolean isOneExpression(String id) {
+            if (id.contains("--") || id.contains("/*") || id.contains("\\") || id.contains("[")) {
+                return false;
+            }
+            int depth = 0;
+            for (Token token : Tokenizer.tokenize(id).list()) {
+                depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+                if (depth < 0) {
+                    return false;
+                }
+            }
+            return depth == 0;
+        }
+    }
+
+    /** Most texts are told from it by their first character. */
+    private static boolean mayBeOne(CharSequence sql) {
+        int at = 0;
+        while (at < sql.length() && sql.charAt(at) <= ' ') {
+            at++;
+        }
+        return at < sql.length() && sql.length() <= MAX_LENGTH && "kK/#-".indexOf(sql.charAt(at)) >= 0;
+    }
+}

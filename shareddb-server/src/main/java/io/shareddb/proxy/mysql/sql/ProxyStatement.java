@@ -1,0 +1,192 @@
+package io.shareddb.proxy.mysql.sql;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** SQL that is about the proxy and never reaches an engine. */
+public sealed interface ProxyStatement {
+    /** {@code SHOW SHAREDDB STATUS}. */
+    record ShowStatus() implements ProxyStatement {}
+
+    /** {@code SHOW SHAREDDB BARRIER}, from other nodes alone: the seq that a linearizable read must see. */
+    record Barrier() implements ProxyStatement {}
+
+    /**
+     * {@code SHOW SHAREDDB VARIABLES seq}, from other nodes alone: answered when this node's engine has the global
+     * variables that were set up to that transaction.
+     */
+    record AdoptVariables(long seq) implements ProxyStatement {}
+
+    /**
+     * {@code SHOW SHAREDDB SESSIONS}, from other nodes alone: what this node has to say for {@code SHOW PROCESSLIST}.
+     */
+    record Sessions() implements ProxyStatement {}
+
+    /** {@code SHOW SHAREDDB WRITERS}, from other nodes alone: the connections that sessions use for writes. */
+    record Writers() implements ProxyStatement {}
+
+    /**
+     * {@code SHOW PROCESSLIST}.
+     *
+     * @param full statements in full length
+     */
+    record ShowProcessList(boolean full) implements ProxyStatement {}
+
+    /**
+     * {@code SHOW [SESSION] STATUS LIKE 'Ssl_cipher'}, or {@code 'Ssl_version'}: the engine knows nothing of the
+     * client's TLS.
+     *
+     * @param cipher the one or the other
+     */
+    record TlsStatus(boolean cipher) implements ProxyStatement {}
+
+    /** {@code SHOW STATUS} for {@code Threads_connected} alone: no engine knows idle sessions, or those elsewhere. */
+    record ThreadsConnected() implements ProxyStatement {}
+
+    /**
+     * {@code SELECT @@shareddb_…}.
+     *
+     * @param variable in lower case, with its prefix
+     * @param column the result's name
+     */
+    record Select(String variable, String column) implements ProxyStatement {}
+
+    /**
+     * {@code SET [SESSION] shareddb_… = value}.
+     *
+     * @param variable in lower case, with its prefix
+     */
+    record Assign(String variable, String value) implements ProxyStatement {}
+
+    /** {@code SHOW SHAREDDB OUTCOME 'token'}. */
+    record ShowOutcome(String token) implements ProxyStatement {}
+
+    /** What all names begin with. */
+    String PREFIX = "shareddb";
+
+    /** What the names of the status of TLS begin with. */
+    String TLS_PREFIX = "ssl";
+
+    /** How {@code Threads_connected} ends, from the letter that the others begin with. */
+    String CONNECTED = "s_connected";
+
+    /** Reads {@code sql}; empty if it is an engine's business. */
+    static Optional<ProxyStatement> parse(CharSequence sql) {
+        List<Token> tokens = Tokenizer.tokenize(sql).list();
+        int size = tokens.size();
+        if (size > 0 && tokens.get(size - 1).isSymbol(";")) {
+            size--;
+        }
+        if (size < 2) {
+            return Optional.empty();
+        }
+        List<Token> words = tokens.subList(0, size);
+        return switch (words.get(0).text()) {
+            case "SHOW" -> show(words);
+            case "SELECT" -> select(words);
+            case "SET" -> assign(words);
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<ProxyStatement> show(List<Token> tokens) {
+        String status = statusVariable(tokens);
+        if (status.equals("threads_connected")) {
+            return Optional.of(new ThreadsConnected());
+        }
+        if ((status.equals("ssl_cipher") || status.equals("ssl_version"))
+                && !tokens.get(1).isWord("GLOBAL")) {
+            return Optional.of(new TlsStatus(status.equals("ssl_cipher")));
+        }
+        if (tokens.get(tokens.size() - 1).isWord("PROCESSLIST")) {
+            boolean full = tokens.size() == 3 && tokens.get(1).isWord("FULL");
+            return full || tokens.size() == 2 ? Optional.of(new ShowProcessList(full)) : Optional.empty();
+        }
+        if (tokens.size() == 4
+                && tokens.get(1).isWord("SHAREDDB")
+                && tokens.get(2).isWord("VARIABLES")) {
+            String seq = tokens.get(3).text();
+            return seq.matches("\\d{1,18}") ? Optional.of(new AdoptVariables(Long.parseLong(seq))) : Optional.empty();
+        }
+        if (tokens.size() == 4
+                && tokens.get(1).isWord("SHAREDDB")
+                && tokens.get(2).isWord("OUTCOME")) {
+            return Optional.of(new ShowOutcome(tokens.get(3).text()));
+        }
+        if (tokens.size() != 3 || !tokens.get(1).isWord("SHAREDDB")) {
+            return Optional.empty();
+        }
+        return switch (tokens.get(2).text()) {
+            case "STATUS" -> Optional.of(new ShowStatus());
+            case "BARRIER" -> Optional.of(new Barrier());
+            case "WRITERS" -> Optional.of(new Writers());
+            case "SESSIONS" -> Optional.of(new Sessions());
+            default -> Optional.empty();
+        };
+    }
+
+    /** What {@code SHOW STATUS LIKE} or {@code WHERE Variable_name =} asks for, in lower case; else empty. */
+    private static String statusVariable(List<Token> tokens) {
+        Token scope = tokens.get(1);
+        int at = scope.isWord("SESSION") || scope.isWord("LOCAL") || scope.isWord("GLOBAL") ? 2 : 1;
+        boolean like = tokens.size() == at + 3 && tokens.get(at + 1).isWord("LIKE");
+        boolean where = tokens.size() == at + 5
+                && tokens.get(at + 1).isWord("WHERE")
+                && tokens.get(at + 2).text().equalsIgnoreCase("Variable_name")
+                && (tokens.get(at + 3).isSymbol("=") || tokens.get(at + 3).isWord("LIKE"));
+        Token name = tokens.get(tokens.size() - 1);
+        return (like || where) && tokens.get(at).isWord("STATUS") && name.kind() == Token.Kind.STRING
+                ? name.text().replace("\\", "").toLowerCase(Locale.ROOT)
+                : "";
+    }
+
+    private static Optional<ProxyStatement> select(List<Token> tokens) {
+        Token variable = tokens.get(1);
+        if (variable.kind() != Token.Kind.SYSTEM_VARIABLE || !isOurs(variable)) {
+            return Optional.empty();
+        }
+        String name = variable.text().toLowerCase(Locale.ROOT);
+        if (tokens.size() == 2) {
+            return Optional.of(new Select(name, "@@" + name));
+        }
+        Token last = tokens.get(tokens.size() - 1);
+        boolean alias =
+                tokens.size() == 3 || (tokens.size() == 4 && tokens.get(2).isWord("AS"));
+        return alias ? Optional.of(new Select(name, last.written())) : Optional.empty();
+    }
+
+    private static Optional<ProxyStatement> assign(List<Token> tokens) {
+        int at = tokens.get(1).isWord("SESSION") || tokens.get(1).isWord("LOCAL") ? 2 : 1;
+        if (tokens.size() != at + 3 || !isOurs(tokens.get(at))) {
+            return Optional.empty();
+        }
+        boolean assigned =
+                tokens.get(at + 1).isSymbol("=") || tokens.get(at + 1).isSymbol(":=");
+        return assigned
+                ? Optional.of(new Assign(
+                        tokens.get(at).text().toLowerCase(Locale.ROOT),
+                        tokens.get(at + 2).text()))
+                : Optional.empty();
+    }
+
+    private static boolean isOurs(Token token) {
+        return token.kind() != Token.Kind.USER_VARIABLE
+                && token.kind() != Token.Kind.STRING
+                && token.text().toLowerCase(Locale.ROOT).startsWith(PREFIX + "_");
+    }
+
+    /** Whether {@code sql} mentions any of this at all: only then the other methods need be asked. */
+    static boolean mayConcernProxy(String sql) {
+        for (int i = sql.length() - TLS_PREFIX.length(); i >= 0; i--) {
+            char first = sql.charAt(i);
+            if ((first == 's' || first == 'S')
+                    && (sql.regionMatches(true, i, PREFIX, 0, PREFIX.length())
+                            || sql.regionMatches(true, i, CONNECTED, 0, CONNECTED.length())
+                            || sql.regionMatches(true, i, TLS_PREFIX, 0, TLS_PREFIX.length()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

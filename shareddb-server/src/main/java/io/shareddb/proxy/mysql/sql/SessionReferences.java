@@ -1,0 +1,319 @@
+package io.shareddb.proxy.mysql.sql;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * What statements ask about sessions, which engines would answer for their own connections: {@code CONNECTION_ID()},
+ * the table {@code information_schema.PROCESSLIST}, and {@code KILL} among other statements. Stateless.
+ */
+public final class SessionReferences {
+    private static final String CONNECTION_ID = "CONNECTION_ID";
+    private static final String PROCESSLIST = "PROCESSLIST";
+    private static final String KILL = "KILL";
+    private static final String IS_USED_LOCK = "IS_USED_LOCK";
+    private static final int MAX_ALIAS_LENGTH = 255;
+    private static final int MAX_REWRITTEN_LENGTH = 4 << 20;
+    private static final Pattern FOUND_ROWS = Pattern.compile("(?i)(?=[^;]*+;?\\s*$)[^;]*\\bFOUND_ROWS[(][)]");
+
+    /**
+     * Where these are named, ids are those of an engine's connections, and {@code CONNECTION_ID()} is compared with
+     * them.
+     */
+    private static final Set<String> WITH_IDS_OF_ENGINES = Set.of(
+            "PERFORMANCE_SCHEMA", "SYS", "INNODB_TRX", "INNODB_LOCKS", "INNODB_LOCK_WAITS", "METADATA_LOCK_INFO");
+
+    private static final Set<String> AFTER_SELECT_LIST =
+            Set.of("FROM", "WHERE", "GROUP", "HAVING", "ORDER", "LIMIT", "INTO", "FOR", "SET", "VALUES");
+
+    /** What may stand behind a table that has no alias. */
+    private static final Set<String> AFTER_TABLE = Set.of(
+            "WHERE",
+            "GROUP",
+            "HAVING",
+            "ORDER",
+            "LIMIT",
+            "INTO",
+            "FOR",
+            "UNION",
+            "EXCEPT",
+            "INTERSECT",
+            "JOIN",
+            "INNER",
+            "LEFT",
+            "RIGHT",
+            "CROSS",
+            "NATURAL",
+            "STRAIGHT_JOIN",
+            "ON",
+            "USING",
+            "PROCEDURE",
+            "WINDOW",
+            "FETCH",
+            "OFFSET");
+
+    private SessionReferences() {}
+
+    /** Whether {@code sql} may have one of them: only then the other methods need be asked. */
+    public static boolean mayBeIn(String sql) {
+        for (int i = sql.length() - KILL.length(); i >= 0; i--) {
+            int letter = sql.charAt(i) | 0x20;
+            String word =
+                    switch (letter) {
+                        case 'c' -> CONNECTION_ID;
+                        case 'p' -> PROCESSLIST;
+                        case 'k' -> KILL;
+                        case 'i' -> IS_USED_LOCK;
+                        default -> null;
+                    };
+            if (word != null && sql.regionMatches(true, i, word, 0, word.length())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Puts {@code id} in place of each {@code CONNECTION_ID()}, under the same name where it is a column of a result.
+     * What a routine or view is defined as stays, and so does what is compared with ids of engines.
+     */
+    public static String withConnectionId(String sql, boolean backslashEscapes, long id) {
+        Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
+        return all.list().stream().anyMatch(SessionReferences::isOfEngine)
+                ? sql
+                : withResult(sql, all, CONNECTION_ID, id);
+    }
+
+    /** Whether {@code sql} may ask for the {@code FOUND_ROWS()} of a statement before it. */
+    public static boolean usesFoundRows(String sql) {
+        return sql.contains("()") && FOUND_ROWS.matcher(sql).lookingAt();
+    }
+
+    /** As {@link #withConnectionId}, for {@code FOUND_ROWS()}. */
+    public static String withFoundRows(String sql, boolean backslashEscapes, long rows) {
+        return withResult(sql, Tokenizer.tokenize(sql, backslashEscapes), "FOUND_ROWS", rows);
+    }
+
+    private static String withResult(String sql, Tokenizer.Tokens all, String function, long result) {
+        List<Token> tokens = all.list();
+        if (tokens.isEmpty() || tokens.stream().anyMatch(SessionReferences::isDefinition)) {
+            return sql;
+        }
+        StringBuilder text = new StringBuilder(sql.length() + 32);
+        int copied = 0;
+        int depth = 0;
+        boolean selectList = false;
+        for (int i = 0; i < tokens.size(); i++) {
+            Token token = tokens.get(i);
+            depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+            if (depth == 0 && token.kind() == Token.Kind.WORD) {
+                selectList = token.isWord("SELECT") || (selectList && !AFTER_SELECT_LIST.contains(token.text()));
+            }
+            if (!isCall(tokens, i, function)) {
+                continue;
+            }
+            int start = all.list().get(i).begin();
+            int end = all.list().get(i + 2).begin() + 1;
+            text.append(sql, copied, start).append(result);
+            if (selectList && depth == 0 && isWholeColumn(tokens, i, i + 2)) {
+                text.append(" AS `").append(sql, start, end).append('`');
+            }
+            copied = end;
+        }
+        return copied == 0 ? sql : text.append(sql, copied, sql.length()).toString();
+    }
+
+    /** Tells whether {@link #withLockOwners} changes {@code sql}. */
+    public static boolean asksForLockOwner(String sql, boolean backslashEscapes) {
+        return !withLockOwners(sql, backslashEscapes, Map.of()).equals(sql);
+    }
+
+    /**
+     * Makes each {@code IS_USED_LOCK(name)} return the id of a session. An owner that is no known session, such as an
+     * event, appears as 1.
+     *
+     * @param sessions the id of each session, by the id of its connection to the leader's engine
+     */
+    public static String withLockOwners(String sql, boolean backslashEscapes, Map<Long, Long> sessions) {
+        List<Token> tokens = Tokenizer.tokenize(sql, backslashEscapes).list();
+        if (tokens.stream().anyMatch(token -> isDefinition(token) || isOfEngine(token))) {
+            return sql;
+        }
+        StringBuilder cases = new StringBuilder(", 0) WHEN 0 THEN NULL");
+        sessions.forEach((connection, session) -> cases.append(" WHEN " + connection + " THEN " + session));
+        StringBuilder text = new StringBuilder();
+        int copied = 0;
+        int depth = 0;
+        boolean selectList = false;
+        for (int i = 0; i + 1 < tokens.size() && text.length() < MAX_REWRITTEN_LENGTH; i++) {
+            Token token = tokens.get(i);
+            depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+            if (depth == 0 && token.kind() == Token.Kind.WORD) {
+                selectList = token.isWord("SELECT") || (selectList && !AFTER_SELECT_LIST.contains(token.text()));
+            }
+            if (!token.isWord(IS_USED_LOCK)
+                    || !tokens.get(i + 1).isSymbol("(")
+                    || (i > 0 && tokens.get(i - 1).isSymbol("."))) {
+                continue;
+            }
+            int last = closing(tokens, i + 1);
+            if (last < 0) {
+                break;
+            }
+            String call = sql.substring(token.begin(), tokens.get(last).begin() + 1);
+            text.append(sql, copied, token.begin())
+                    .append("CASE IFNULL(" + call)
+                    .append(cases)
+                    .append(" ELSE 1 END");
+            if (selectList && depth == 0 && isWholeColumn(tokens, i, last) && call.length() <= MAX_ALIAS_LENGTH) {
+                text.append(" AS `").append(call.replace("`", "``")).append('`');
+            }
+            copied = token.begin() + call.length();
+            i = last;
+        }
+        return copied == 0 ? sql : text.append(sql, copied, sql.length()).toString();
+    }
+
+    /** Returns the index of the parenthesis that closes the one at {@code open}, or -1. */
+    private static int closing(List<Token> tokens, int open) {
+        int depth = 0;
+        for (int i = open; i < tokens.size(); i++) {
+            depth += tokens.get(i).isSymbol("(") ? 1 : tokens.get(i).isSymbol(")") ? -1 : 0;
+            if (depth == 0) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private static boolean isDefinition(Token first) {
+        return first.isWord("CREATE") || first.isWord("ALTER");
+    }
+
+    private static boolean isOfEngine(Token token) {
+        return token.isName()
+                && WITH_IDS_OF_ENGINES.contains(Token.word(token.text()).text());
+    }
+
+    private static boolean isCall(List<Token> tokens, int at, String function) {
+        return tokens.get(at).isWord(function)
+                && at + 2 < tokens.size()
+                && tokens.get(at + 1).isSymbol("(")
+                && tokens.get(at + 2).isSymbol(")")
+                && (at == 0 || !tokens.get(at - 1).isSymbol("."));
+    }
+
+    private static boolean isWholeColumn(List<Token> tokens, int at, int last) {
+        boolean begins = at > 0
+                && (tokens.get(at - 1).isWord("SELECT") || tokens.get(at - 1).isSymbol(","));
+        if (last + 1 >= tokens.size()) {
+            return begins;
+        }
+        Token next = tokens.get(last + 1);
+        return begins && (next.isSymbol(",") || next.isSymbol(";") || next.isWord("FROM"));
+    }
+
+    /** Names the database of the table, for a session whose default database that is. */
+    public static String withQualifiedProcessList(String sql, boolean backslashEscapes) {
+        Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
+        StringBuilder text = new StringBuilder(sql);
+        for (int i = all.list().size() - 1; i > 0; i--) {
+            Token before = all.list().get(i - 1);
+            if (isNamed(all.list().get(i), PROCESSLIST) && (before.isWord("FROM") || before.isWord("JOIN"))) {
+                text.insert(all.list().get(i).begin(), " information_schema.");
+            }
+        }
+        return text.toString();
+    }
+
+    /** Whether {@code sql} reads the table. */
+    public static boolean readsProcessList(String sql, boolean backslashEscapes) {
+        return !withProcessList(sql, backslashEscapes, "").equals(sql);
+    }
+
+    /**
+     * Puts {@code table}, an expression that yields one, in place of {@code information_schema.PROCESSLIST} in a query.
+     */
+    public static String withProcessList(String sql, boolean backslashEscapes, String table) {
+        Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
+        List<Token> tokens = all.list();
+        boolean query = tokens.stream()
+                .filter(token -> !token.isSymbol("("))
+                .findFirst()
+                .filter(first ->
+                        first.isWord("SELECT") || first.isWord("WITH") || first.isWord("SET") || first.isWord("INSERT"))
+                .isPresent();
+        if (!query || tokens.stream().anyMatch(SessionReferences::isOfEngine)) {
+            return sql;
+        }
+        StringBuilder text = new StringBuilder(sql.length() + table.length() + 32);
+        int copied = 0;
+        for (int i = 0;
+                i + 2 < tokens.size() && !isDefinition(tokens.get(i)) && text.length() < MAX_REWRITTEN_LENGTH;
+                i++) {
+            if (!isNamed(tokens.get(i), "INFORMATION_SCHEMA")
+                    || !tokens.get(i + 1).isSymbol(".")
+                    || !isNamed(tokens.get(i + 2), PROCESSLIST)) {
+                continue;
+            }
+            int name = all.list().get(i + 2).begin();
+            boolean quoted = tokens.get(i + 2).kind() == Token.Kind.QUOTED_NAME;
+            int end = name + PROCESSLIST.length() + (quoted ? 2 : 0);
+            Token next = i + 3 < tokens.size() ? tokens.get(i + 3) : Token.word("WHERE");
+            text.append(sql, copied, all.list().get(i).begin());
+            if (next.isSymbol(".")) {
+                text.append(sql, name, end); // a column of it
+            } else {
+                text.append(table);
+                boolean alias = next.isName() && (next.kind() != Token.Kind.WORD || !AFTER_TABLE.contains(next.text()));
+                if (!alias) {
+                    text.append(" AS ").append(sql, name, end);
+                }
+            }
+            copied = end;
+        }
+        return copied == 0 ? sql : text.append(sql, copied, sql.length()).toString();
+    }
+
+    private static boolean isNamed(Token token, String name) {
+        return token.isName() && token.text().equalsIgnoreCase(name);
+    }
+
+    /**
+     * A {@code KILL} among other statements.
+     *
+     * @param start where it begins in the text
+     * @param end behind its last character
+     */
+    public record Kill(KillStatement statement, int start, int end) {}
+
+    /** Those in a text of several statements, in order; empty for one that stands alone. */
+    public static List<Kill> kills(String sql, boolean backslashEscapes) {
+        Tokenizer.Tokens all = Tokenizer.tokenize(sql, backslashEscapes);
+        List<Token> tokens = all.list();
+        List<Kill> found = new ArrayList<>(0);
+        if (tokens.isEmpty()
+                || isDefinition(tokens.get(0))
+                || tokens.stream().noneMatch(token -> token.isSymbol(";"))) {
+            return found;
+        }
+        int first = 0;
+        for (int i = 0; i <= tokens.size(); i++) {
+            if (i < tokens.size() && !tokens.get(i).isSymbol(";")) {
+                continue;
+            }
+            if (i > first && tokens.get(first).isWord(KILL)) {
+                int start = all.list().get(first).begin();
+                int end = i < tokens.size() ? all.list().get(i).begin() : sql.length();
+                Optional<KillStatement> kill = KillStatement.parse(sql.substring(start, end));
+                kill.ifPresent(statement -> found.add(new Kill(statement, start, end)));
+            }
+            first = i + 1;
+        }
+        return found;
+    }
+}

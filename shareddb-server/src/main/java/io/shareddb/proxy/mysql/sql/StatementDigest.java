@@ -1,0 +1,235 @@
+package io.shareddb.proxy.mysql.sql;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * What statements have in common that differ in their values alone: {@code SELECT a FROM t WHERE id IN (?, ...)}.
+ * Comments, line breaks and further rows of an {@code INSERT} are left out; so are all values, passwords among them.
+ * Stateless.
+ */
+public final class StatementDigest {
+    /** Longest text. */
+    public static final int MAX_LENGTH = 1_000; // characters
+
+    private static final int MAX_READ = 4_000; // characters of the statement
+    private static final String VALUE = "?";
+    private static final String MORE = ", ...";
+
+    /** Words in front of a parenthesis that are no functions. */
+    private static final Set<String> BEFORE_LIST = Set.of(
+            "ALL",
+            "AND",
+            "ANY",
+            "AS",
+            "BETWEEN",
+            "BY",
+            "CASE",
+            "DISTINCT",
+            "ELSE",
+            "EXCEPT",
+            "EXISTS",
+            "FROM",
+            "HAVING",
+            "IN",
+            "INTERSECT",
+            "INTERVAL",
+            "INTO",
+            "JOIN",
+            "KEY",
+            "LIKE",
+            "LIMIT",
+            "NOT",
+            "ON",
+            "OR",
+            "OVER",
+            "RETURNING",
+            "SELECT",
+            "SET",
+            "SOME",
+            "THEN",
+            "UNION",
+            "USING",
+            "VALUE",
+            "VALUES",
+            "WHEN",
+            "WHERE",
+            "XOR");
+
+    private static final String SECRETS = "IDENTIFIED PASSWORD";
+
+    private final List<Token> tokens;
+
+    private final StringBuilder text = new StringBuilder();
+    private int at;
+
+    private StatementDigest(Tokenizer.Tokens all) {
+        this.tokens = all.list();
+    }
+
+    /** Of {@code sql}, one character for each byte; empty if it holds comments alone. */
+    public static String of(String sql, boolean backslashEscapes) {
+        String read = sql.length() <= MAX_READ ? sql : sql.substring(0, MAX_READ);
+        return new StatementDigest(Tokenizer.tokenize(read, backslashEscapes)).write();
+    }
+
+    /** Whether the text may hold a password. */
+    public static boolean mayHoldSecret(String sql) {
+        String upper = sql.toUpperCase(Locale.ROOT);
+        return List.of(SECRETS.split(" ", -1)).stream().anyMatch(upper::contains);
+    }
+
+    private String write() {
+        while (at < tokens.size() && text.length() < MAX_LENGTH) {
+            Token token = tokens.get(at);
+            if (token.isSymbol("(") && follows("IN") && isValues(at)) {
+                append("(?, ...)");
+                at = closing(at) + 1;
+            } else if (token.isSymbol("(") && (follows("VALUES") || follows("VALUE"))) {
+                rows();
+            } else {
+                one(token);
+            }
+        }
+        if (text.length() > MAX_LENGTH) {
+            text.setLength(MAX_LENGTH);
+        }
+        return text.toString();
+    }
+
+    private void one(Token token) {
+        if (isIntroducer() || isSign(token)) {
+            at++;
+            return;
+        }
+        if (token.kind() == Token.Kind.NUMBER) {
+            while (isSymbol(at + 1, ".") && isKind(at + 2, Token.Kind.NUMBER)) {
+                at += 2; // 1.5
+            }
+        }
+        append(
+                switch (token.kind()) {
+                    case NUMBER, STRING -> VALUE;
+                    case QUOTED_NAME -> "`" + token.text() + "`";
+                    case USER_VARIABLE -> "@" + token.text();
+                    case SYSTEM_VARIABLE -> "@@" + token.text().toLowerCase(Locale.ROOT);
+                    case WORD, SYMBOL -> token.written();
+                });
+        at++;
+    }
+
+    /** The first row stands for all. */
+    private void rows() {
+        int end = closing(at);
+        while (at <= end && at < tokens.size() && text.length() < MAX_LENGTH) {
+            one(tokens.get(at));
+        }
+        boolean more = false;
+        while (isSymbol(at, ",") && isSymbol(at + 1, "(")) {
+            at = closing(at + 1) + 1;
+            more = true;
+        }
+        if (isSymbol(at, ",") && at + 1 == tokens.size()) {
+            at++; // the next row was not read
+            more = true;
+        }
+        if (more) {
+            text.append(MORE);
+        }
+    }
+
+    /** Where the parenthesis at {@code open} is closed; the end if it is not. */
+    private int closing(int open) {
+        int depth = 0;
+        for (int i = open; i < tokens.size(); i++) {
+            depth += tokens.get(i).isSymbol("(") ? 1 : tokens.get(i).isSymbol(")") ? -1 : 0;
+            if (depth == 0) {
+                return i;
+            }
+        }
+        return tokens.size();
+    }
+
+    /** Between the parenthesis at {@code open} and its end there is nothing but values. */
+    private boolean isValues(int open) {
+        int end = closing(open);
+        for (int i = open + 1; i < end; i++) {
+            Token token = tokens.get(i);
+            boolean value = token.kind() == Token.Kind.NUMBER
+                    || token.kind() == Token.Kind.STRING
+                    || (token.kind() == Token.Kind.SYMBOL && ",?-+.".contains(token.text()))
+                    || token.isWord("NULL");
+            if (!value) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean follows(String word) {
+        return at > 0 && tokens.get(at - 1).isWord(word);
+    }
+
+    private boolean isSymbol(int index, String symbol) {
+        return index < tokens.size() && tokens.get(index).isSymbol(symbol);
+    }
+
+    private boolean isKind(int index, Token.Kind kind) {
+        return index < tokens.size() && tokens.get(index).kind() == kind;
+    }
+
+    /** {@code x'4D'}, {@code _utf8mb4'a'}. */
+    private boolean isIntroducer() {
+        Token token = tokens.get(at);
+        return token.kind() == Token.Kind.WORD
+                && isKind(at + 1, Token.Kind.STRING)
+                && (token.text().startsWith("_")
+                        || (token.text().length() == 1
+                                && "XBN".contains(token.text())
+                                && tokens.get(at + 1).begin() == tokens.get(at).begin() + 1));
+    }
+
+    /** Of a number, and no operator between two values. */
+    private boolean isSign(Token token) {
+        boolean sign = token.isSymbol("-") || token.isSymbol("+");
+        if (!sign || !isKind(at + 1, Token.Kind.NUMBER) || at == 0) {
+            return false;
+        }
+        Token before = tokens.get(at - 1);
+        return (before.kind() == Token.Kind.SYMBOL && !before.isSymbol(")")) || BEFORE_LIST.contains(before.text());
+    }
+
+    private void append(String piece) {
+        if (text.length() > 0 && needsSpace(piece)) {
+            text.append(' ');
+        }
+        text.append(piece);
+    }
+
+    private boolean needsSpace(String piece) {
+        char last = text.charAt(text.length() - 1);
+        char first = piece.charAt(0);
+        if (last == '(' || last == '.' || first == ',' || first == ')' || first == '.' || first == ';') {
+            return false;
+        }
+        Token before = tokens.get(Math.max(0, at - 1));
+        if (first == '(') {
+            return before.kind() != Token.Kind.WORD || BEFORE_LIST.contains(before.text()) || isColumnList();
+        }
+        boolean operator = isOperator(last) && isOperator(first);
+        return !operator
+                || tokens.get(at).begin()
+                        > tokens.get(at - 1).begin() + before.text().length();
+    }
+
+    /** {@code INSERT INTO t (a, b)}. */
+    private boolean isColumnList() {
+        return at > 1
+                && (tokens.get(at - 2).isWord("INTO") || tokens.get(at - 2).isWord("TABLE"));
+    }
+
+    private static boolean isOperator(char c) {
+        return "<>=!&|:".indexOf(c) >= 0;
+    }
+}

@@ -1,0 +1,101 @@
+package io.shareddb.proxy.mysql.sql;
+
+import java.util.Locale;
+
+/** A view of one token of an SQL text, which copies characters only on request. Immutable. */
+final class Token {
+    enum Kind {
+        /** A keyword or a name without quotes. */
+        WORD,
+        /** A name in backticks. */
+        QUOTED_NAME,
+        /** Text in single or double quotes; under ANSI_QUOTES the latter is a name. */
+        STRING,
+        NUMBER,
+        /** {@code @name}, {@code @'name'} and so on. */
+        USER_VARIABLE,
+        /**
+         * {@code @@name} in upper case, without {@code session.} but with the other scopes, such as {@code GLOBAL.}.
+         */
+        SYSTEM_VARIABLE,
+        /** Any other character; {@code :=} is one token. */
+        SYMBOL
+    }
+
+    private final Kind kind;
+    private final String sql;
+    private final int begin;
+    private final int end;
+
+    /** The token reaches from {@code begin} to before {@code end}, including its quotes. */
+    Token(Kind kind, String sql, int begin, int end) {
+        this.kind = kind;
+        this.sql = sql;
+        this.begin = begin;
+        this.end = end;
+    }
+
+    static Token word(String text) {
+        return new Token(Kind.WORD, text, 0, text.length());
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    /** Returns the offset of the first character in the text. */
+    int begin() {
+        return begin;
+    }
+
+    /** Returns {@link #written}, but a word in upper case. */
+    String text() {
+        return kind == Kind.WORD ? written().toUpperCase(Locale.ROOT) : written();
+    }
+
+    /** Returns the text without its outer quotes. Doubled quotes and backslashes remain. */
+    String written() {
+        return switch (kind) {
+            case WORD, NUMBER, SYMBOL -> sql.substring(begin, end);
+            case QUOTED_NAME, STRING -> unquoted(begin);
+            case USER_VARIABLE ->
+                begin + 1 < end && "'\"`".indexOf(sql.charAt(begin + 1)) >= 0
+                        ? unquoted(begin + 1)
+                        : sql.substring(begin + 1, end);
+            case SYSTEM_VARIABLE -> systemVariable();
+        };
+    }
+
+    private String unquoted(int quote) {
+        boolean closed = end - quote > 1 && sql.charAt(end - 1) == sql.charAt(quote);
+        return sql.substring(quote + 1, closed ? end - 1 : end);
+    }
+
+    private String systemVariable() {
+        String name = sql.substring(begin + 2, end).replace("`", "").toUpperCase(Locale.ROOT);
+        int point = name.indexOf('.');
+        return point < 0 || SetRules.isGlobalScope(name.substring(0, point))
+                ? name
+                : name.substring(name.lastIndexOf('.') + 1);
+    }
+
+    /** Tells whether this is a system variable that names its scope. */
+    boolean scoped() {
+        return kind == Kind.SYSTEM_VARIABLE && sql.substring(begin, end).indexOf('.') >= 0;
+    }
+
+    boolean isWord(String word) {
+        return kind == Kind.WORD
+                && end - begin == word.length()
+                && sql.regionMatches(true, begin, word, 0, end - begin);
+    }
+
+    boolean isSymbol(String symbol) {
+        return kind == Kind.SYMBOL && end - begin == symbol.length() && sql.startsWith(symbol, begin);
+    }
+
+    /** Tells whether this is a name, quoted or not. */
+    boolean isName() {
+        return kind == Kind.WORD || kind == Kind.QUOTED_NAME;
+    }
+}

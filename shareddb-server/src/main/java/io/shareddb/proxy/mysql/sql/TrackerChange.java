@@ -1,0 +1,52 @@
+package io.shareddb.proxy.mysql.sql;
+
+import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.engine.mysql.sql.HintScanner;
+import io.shareddb.engine.mysql.sql.SqlTokens;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Which texts may change what an engine reports of a session's commits, by which the proxy holds their OKs. Stateless.
+ */
+public final class TrackerChange {
+    private static final Pattern NAME =
+            Pattern.compile("session_track_(?:system_variables|gtids)", Pattern.CASE_INSENSITIVE);
+
+    private static final HintScanner HINT = new HintScanner(List.of("session_track_"));
+
+    /** The refusal of a text that changes one of the variables. */
+    public static final StatementPolicy.Refusal REFUSAL = new StatementPolicy.Refusal(
+            "SET session_track_system_variables",
+            "the proxy needs the engine to report each commit's GTID; leave it unchanged");
+
+    private TrackerChange() {}
+
+    /**
+     * Whether {@code sql} names one of the variables, other than in data.
+     *
+     * @param backslashEscapes false when the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
+     */
+    public static boolean isNamedIn(CharSequence sql, boolean backslashEscapes) {
+        if (!HINT.occursIn(sql)) {
+            return false;
+        }
+        Matcher name = NAME.matcher(sql);
+        SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
+        boolean prepares = false;
+        boolean inAnyString = false;
+        boolean inPreviousString = false; // under ANSI_QUOTES a string may be a name
+        while (tokens.advance() != SqlTokens.Kind.END) {
+            boolean named = name.region(tokens.begin(), tokens.mark()).find();
+            if ((named && tokens.kind() != SqlTokens.Kind.STRING)
+                    || (inPreviousString && (tokens.isSymbol('=') || tokens.isSymbol(':')))) {
+                return true;
+            }
+            prepares |= tokens.is("PREPARE") || tokens.is("IMMEDIATE");
+            inAnyString |= named;
+            inPreviousString = named;
+        }
+        return prepares && inAnyString;
+    }
+}

@@ -1,0 +1,72 @@
+package io.shareddb.proxy.mysql.state;
+
+import io.shareddb.engine.mysql.relay.ReaderRequest;
+import io.shareddb.protocol.binlog.Checksum;
+import io.shareddb.protocol.command.ComBinlogDump;
+import io.shareddb.protocol.command.ComBinlogDumpGtid;
+import io.shareddb.protocol.command.Command;
+import io.shareddb.proxy.mysql.sql.BinlogStatement;
+import io.shareddb.proxy.mysql.sql.BinlogStatement.Variable;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What a session has said about the binlog stream that it will ask for. Immutable. */
+public record BinlogSettings(Map<Variable, String> values) {
+    public static final BinlogSettings NONE = new BinlogSettings(Map.of());
+
+    private static final int CAPABILITY_GTID = 4;
+
+    public BinlogSettings with(BinlogStatement.Settings more) {
+        Map<Variable, String> all = new HashMap<>(values);
+        all.putAll(more.values());
+        return new BinlogSettings(all);
+    }
+
+    /** Why the stream cannot be as the reader wants it. */
+    public Optional<String> unsupported() {
+        if (number(Variable.SEMI_SYNC) != 0) {
+            return Optional.of("commits do not wait for external replicas; turn semi-synchronous replication off");
+        }
+        return values.containsKey(Variable.UNTIL)
+                ? Optional.of("reading until a GTID is not supported by Shared DB")
+                : Optional.empty();
+    }
+
+    /**
+     * Combines these settings with the command that asks for the stream.
+     *
+     * @param command one of the two dump commands
+     */
+    public ReaderRequest request(Command command) {
+        if (command instanceof ComBinlogDumpGtid dump) {
+            boolean byFile =
+                    dump.have().isEmpty() && !dump.file().replace("\0", "").isEmpty(); // MySQL pads it
+            return request(
+                    byFile ? null : dump.have().toString(),
+                    new ComBinlogDump(dump.position(), dump.flags(), dump.serverId(), dump.file()));
+        }
+        return request(values.get(Variable.GTIDS), (ComBinlogDump) command);
+    }
+
+    private ReaderRequest request(@Nullable String gtids, ComBinlogDump dump) {
+        return new ReaderRequest(
+                Optional.ofNullable(gtids),
+                dump.file().replace("\0", ""),
+                dump.position(),
+                dump.serverId(),
+                (dump.flags() & ComBinlogDump.NON_BLOCK) == 0 && dump.serverId() != 0,
+                Duration.ofNanos(number(Variable.HEARTBEAT)),
+                values.getOrDefault(Variable.CHECKSUM, "NONE").equalsIgnoreCase("NONE")
+                        ? Checksum.NONE
+                        : Checksum.CRC32,
+                gtids != null || number(Variable.CAPABILITY) >= CAPABILITY_GTID);
+    }
+
+    private long number(Variable variable) {
+        String value = values.getOrDefault(variable, "");
+        return value.matches("\\d{1,18}") ? Long.parseLong(value) : 0;
+    }
+}

@@ -1,0 +1,375 @@
+package io.shareddb.proxy.mysql.wire;
+
+import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.protocol.packet.ErrPacket;
+import java.time.Duration;
+
+/**
+ * The errors that the proxy itself reports, with the engines' numbers and words where those exist. An application can
+ * raise any number and SQLSTATE, so errors between nodes are recognised by their whole text.
+ */
+public final class ProxyErrors {
+    /** The engine refuses a write since the transaction is read-only. */
+    public static final int READ_ONLY_TRANSACTION = 1792;
+
+    /** The engine runs with an option that forbids the statement, such as {@code --read-only}. */
+    public static final int OPTION_PREVENTS = 1290;
+
+    /** The engine does not understand the text. */
+    public static final int SYNTAX = 1064;
+
+    private static final int CONNECTION_LOST = 2013; // no engine sends it
+    private static final int NOT_LEADING = 9001; // no engine has it
+    private static final String NOT_LEADING_STATE = "SD001";
+    private static final String UNKNOWN_STATE = "08007";
+
+    private ProxyErrors() {}
+
+    public static ErrPacket tooManyConnections() {
+        return new ErrPacket(1040, "08004", "Too many connections");
+    }
+
+    public static ErrPacket tooManyFromAddress(String user, int connections) {
+        return new ErrPacket(
+                1226,
+                "42000",
+                "User '" + user + "' has exceeded the 'max_connections_per_address' resource (current value: "
+                        + connections + ")");
+    }
+
+    /** The engine has no connection left. */
+    public static boolean isTooManyConnections(ErrPacket error) {
+        return error.number() == 1040;
+    }
+
+    public static ErrPacket addressRefused(String address) {
+        return new ErrPacket(
+                1130,
+                null,
+                "Host '" + address
+                        + "' is not allowed to connect to this Shared DB node; add it to the setting ALLOWED_CLIENTS");
+    }
+
+    public static ErrPacket accessDenied(String user, String address, boolean password) {
+        return new ErrPacket(
+                1045,
+                "28000",
+                "Access denied for user '" + user + "'@'" + address + "' (using password: " + (password ? "YES" : "NO")
+                        + ")");
+    }
+
+    /** The engine gives a client at the node's address another account than the one that is the client's. */
+    public static ErrPacket accountUnreachable(String identity, String found) {
+        return new ErrPacket(
+                1045,
+                "28000",
+                "Access denied: " + identity
+                        + " cannot be used through Shared DB, because the node logs in to the engine from its"
+                        + " own address, which matches the account " + found
+                        + "; create the account with a host pattern that includes that address");
+    }
+
+    /** The engine lets an account do nothing but change its password. */
+    public static boolean isPasswordExpired(ErrPacket error) {
+        return error.number() == 1820;
+    }
+
+    public static ErrPacket passwordExpired() {
+        return new ErrPacket(
+                1862,
+                "HY000",
+                "Your password has expired. To log in you must change it using a client that supports expired passwords.");
+    }
+
+    public static boolean isAccessDenied(ErrPacket error) {
+        return error.number() == 1045;
+    }
+
+    public static ErrPacket tlsRequired() {
+        return new ErrPacket(
+                3159,
+                "HY000",
+                "Connections using insecure transport are prohibited: this Shared DB node requires TLS (CLIENT_TLS=require)");
+    }
+
+    public static ErrPacket handshakeTimeout() {
+        return new ErrPacket(
+                1159,
+                "08S01",
+                "Got timeout reading communication packets: the login did not finish within" + " HANDSHAKE_TIMEOUT");
+    }
+
+    public static ErrPacket unknownCommand(int command) {
+        return new ErrPacket(1047, "08S01", "Unknown command 0x" + Integer.toHexString(command));
+    }
+
+    public static ErrPacket refusedCommand(String name) {
+        return new ErrPacket(
+                1235,
+                "42000",
+                name + " is not supported by Shared DB: it would bypass replication and affect one engine only");
+    }
+
+    public static ErrPacket refused(StatementPolicy.Refusal refusal) {
+        return new ErrPacket(
+                OPTION_PREVENTS, "HY000", "Shared DB refuses " + refusal.statement() + ": " + refusal.reason());
+    }
+
+    public static ErrPacket noLeader(Duration waited) {
+        return new ErrPacket(
+                OPTION_PREVENTS,
+                "HY000",
+                "no leader: this statement needs the leader, and none was available for " + waited.toMillis()
+                        + " ms (LEADER_WAIT); nothing was executed, try again");
+    }
+
+    /** A read that this node's engine cannot answer, and nobody else did. */
+    public static ErrPacket noReader(Duration waited, String reason) {
+        return new ErrPacket(
+                OPTION_PREVENTS,
+                "HY000",
+                "no leader, and this node's engine cannot answer reads" + (reason.isEmpty() ? "" : " (" + reason + ")")
+                        + ": waited " + waited.toMillis() + " ms; nothing was executed, try again or use another node");
+    }
+
+    /** Nobody knows how old the data of this node's engine are. */
+    public static ErrPacket staleRead(Duration withoutLeader) {
+        return new ErrPacket(
+                OPTION_PREVENTS,
+                "HY000",
+                "no leader for " + withoutLeader.toSeconds()
+                        + " s: the data on this node may be stale (to read it anyway, use consistency=eventual"
+                        + " or set STALE_READS=allow); nothing was executed");
+    }
+
+    public static ErrPacket diskFull(String reason) {
+        return new ErrPacket(
+                1021,
+                "HY000",
+                "Disk full: " + reason + "; nothing was executed. Free some disk space. Reads, COMMIT, DROP and"
+                        + " TRUNCATE still work");
+    }
+
+    public static ErrPacket restoring() {
+        return new ErrPacket(
+                1290, "HY000", "A restore is being applied; nothing was executed. Try again when it is done");
+    }
+
+    public static ErrPacket engineUnreachable(String where, String cause) {
+        return new ErrPacket(
+                OPTION_PREVENTS,
+                "HY000",
+                "no connection to " + where + ": " + cause + "; nothing was executed, try again");
+    }
+
+    /** From one node to another, never to a client: it does not lead, and nothing of the command was executed. */
+    public static ErrPacket notLeading() {
+        return new ErrPacket(NOT_LEADING, NOT_LEADING_STATE, "this node does not lead; nothing was executed");
+    }
+
+    public static boolean isNotLeading(ErrPacket error) {
+        return error.equals(notLeading());
+    }
+
+    /** Whether another node says so of what it was asked. */
+    public static boolean isOutcomeUnknown(ErrPacket error) {
+        return error.equals(outcomeUnknown());
+    }
+
+    public static ErrPacket rolledBack() {
+        return new ErrPacket(
+                1213,
+                "40001",
+                "the leader changed or its engine was lost: the transaction was rolled back; try restarting it");
+    }
+
+    /**
+     * For other nodes alone. A client gets no packet, as from a server that ends, and reports this error by itself;
+     * libmariadb would take the packet for a malformed one.
+     */
+    public static ErrPacket connectionLost() {
+        return new ErrPacket(
+                CONNECTION_LOST,
+                "08S01",
+                "Lost connection to server during query: the engine or the node that executed this"
+                        + " statement failed; the statement was not retried, because it may be the cause");
+    }
+
+    /** Engines end when they execute it. */
+    public static ErrPacket endsEngines(Duration pause) {
+        return new ErrPacket(
+                OPTION_PREVENTS,
+                "HY000",
+                "Shared DB refuses this statement for " + (pause.toSeconds() + 1)
+                        + " s: engines crashed more than once while executing it; nothing was executed");
+    }
+
+    /** There was no answer, or another node says that it got none. */
+    public static boolean isConnectionLost(ErrPacket error) {
+        return error.equals(connectionLost());
+    }
+
+    public static ErrPacket outcomeUnknown() {
+        return new ErrPacket(
+                1105,
+                UNKNOWN_STATE,
+                "outcome unknown: the leader changed or its engine was lost while this statement may"
+                        + " have been committing; check whether it committed before you retry");
+    }
+
+    public static ErrPacket noToken(String reason) {
+        return new ErrPacket(1105, "25000", "@@shareddb_transaction has no value: " + reason);
+    }
+
+    public static ErrPacket commitsWithoutToken() {
+        return refused(new StatementPolicy.Refusal(
+                "a statement that may commit",
+                "this transaction has a commit token, so only COMMIT or ROLLBACK may end it; read"
+                        + " @@shareddb_transaction directly before COMMIT"));
+    }
+
+    public static ErrPacket malformedToken() {
+        return new ErrPacket(
+                1210,
+                "HY000",
+                "Incorrect arguments to SHOW SHAREDDB OUTCOME (expected: a value of @@shareddb_transaction)");
+    }
+
+    public static ErrPacket wrongValue(String variable, String value, String expected) {
+        return new ErrPacket(
+                1231,
+                "42000",
+                "Variable '" + variable + "' can't be set to the value of '" + value + "' (expected: " + expected
+                        + ")");
+    }
+
+    /** As engines refuse it in a transaction that only reads. */
+    public static ErrPacket readOnlySession() {
+        return new ErrPacket(READ_ONLY_TRANSACTION, "25006", "Cannot execute statement in a READ ONLY transaction");
+    }
+
+    public static ErrPacket readOnlyVariable(String variable) {
+        return new ErrPacket(1238, "HY000", "Variable '" + variable + "' is a read only variable");
+    }
+
+    public static ErrPacket unknownPrepared(long id, String caller) {
+        return new ErrPacket(1243, "HY000", "Unknown prepared statement handler (" + id + ") given to " + caller);
+    }
+
+    public static ErrPacket noCursor(long id) {
+        return new ErrPacket(1421, "HY000", "The statement (" + id + ") has no open cursor.");
+    }
+
+    public static ErrPacket typesMissing() {
+        return new ErrPacket(
+                1105,
+                "HY000",
+                "this large execution omits its parameter types, and the engine connection has not"
+                        + " received them before; nothing was executed, prepare the statement again");
+    }
+
+    /** Drivers fall back to client-side prepared statements on this number. */
+    public static ErrPacket sessionMemoryFull(long sessionBytes, long nodeBytes) {
+        return new ErrPacket(
+                1461,
+                "42000",
+                "Shared DB keeps at most " + (sessionBytes >> 20)
+                        + " MB of prepared statements and settings for a session, and " + (nodeBytes >> 20)
+                        + " MB for all sessions (a quarter of the operator's heap); close statements, or raise -Xmx");
+    }
+
+    /** Has the number of {@code max_allowed_packet}, but leaves the connection open. */
+    public static ErrPacket statementTooLong(long maxBytes) {
+        return new ErrPacket(
+                1153,
+                "HY000",
+                "Shared DB accepts statements of at most " + (maxBytes >> 20)
+                        + " MB on this node (a third of the operator's heap); nothing was executed. Send large"
+                        + " values as parameters of a server-side prepared statement, or give the node more memory");
+    }
+
+    public static ErrPacket noDatabase() {
+        return new ErrPacket(1046, "3D000", "No database selected");
+    }
+
+    public static ErrPacket stateLost() {
+        return new ErrPacket(
+                1053,
+                "08S01",
+                "the leader changed or its engine was lost, and with it this session's"
+                        + " user variables, temporary tables or locks; connect again");
+    }
+
+    public static ErrPacket insertIdLost() {
+        return new ErrPacket(
+                1053,
+                "08S01",
+                "the leader changed or its engine was lost, and with it this session's"
+                        + " LAST_INSERT_ID(); connect again");
+    }
+
+    public static ErrPacket shutdown() {
+        return new ErrPacket(1053, "08S01", "Server shutdown in progress");
+    }
+
+    public static ErrPacket killed() {
+        return new ErrPacket(1927, "70100", "Connection was killed");
+    }
+
+    public static ErrPacket interrupted() {
+        return new ErrPacket(1317, "70100", "Query execution was interrupted");
+    }
+
+    /** It ends a block without its handler: {@code KILL QUERY}, a time limit, or an error with a warning's SQLSTATE. */
+    public static boolean escapesHandlers(ErrPacket error) {
+        return error.number() == 1317 || error.number() == 1969 || "01000".equals(error.sqlState());
+    }
+
+    /** The database is not there, or not for this account. */
+    public static boolean isDatabaseUnavailable(ErrPacket error) {
+        return error.number() == 1049 || error.number() == 1044;
+    }
+
+    /** The account is gone or locked, or has another password. */
+    public static boolean isLoginRefused(ErrPacket error) {
+        return error.number() == 1045 || error.number() == 3118 || error.number() == 4151;
+    }
+
+    /** The account has as many connections as it may. */
+    public static boolean isAccountLimit(ErrPacket error) {
+        return error.number() == 1203 || error.number() == 1226;
+    }
+
+    /** For an open session that needs another connection to an engine; the SQLSTATE makes pools replace it. */
+    public static ErrPacket accountChanged(ErrPacket refusal) {
+        return new ErrPacket(
+                refusal.number(),
+                "08S01",
+                refusal.message() + "; the account has changed since this session logged in; connect again");
+    }
+
+    public static ErrPacket notOwner(long id) {
+        return new ErrPacket(1095, "HY000", "You are not owner of thread " + id);
+    }
+
+    public static ErrPacket notKilled(Throwable cause) {
+        return new ErrPacket(
+                1105,
+                "HY000",
+                "cannot reach the engine that executes the statement, so the statement continues: "
+                        + cause.getMessage());
+    }
+
+    /** There is no such variable, or none that a session could have set for itself. */
+    public static boolean isNoSessionVariable(ErrPacket error) {
+        return error.number() == 1193 || error.number() == 1238;
+    }
+
+    public static boolean isUnknownThread(ErrPacket error) {
+        return error.number() == 1094;
+    }
+
+    public static ErrPacket unknownThread(long id) {
+        return new ErrPacket(1094, "HY000", "Unknown thread id: " + id);
+    }
+}

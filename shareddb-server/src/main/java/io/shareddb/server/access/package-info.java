@@ -1,7 +1,0 @@
-/**
- * Who may log in: client addresses, accounts, failed logins, TLS towards clients, and the credentials of other nodes.
- */
-@NullMarked
-package io.shareddb.server.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * A client of the management API: any of several nodes, a login, errors as fields, streams of events. Knows nothing of
- * the command line. Start at {@link io.shareddb.server.client.ManagementClient}.
- */
-@NullMarked
-package io.shareddb.server.client;
-
-import org.jspecify.annotations.NullMarked;

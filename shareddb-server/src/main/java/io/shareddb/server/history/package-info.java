@@ -1,5 +1,0 @@
-/** What a node keeps beside its log: the index of the history, origins of transactions, outcomes of commits. */
-@NullMarked
-package io.shareddb.server.history;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * The output of the commands: tables, CSV, JSON, progress, exit codes. Knows neither clusters nor
- * HTTP. Start at {@link io.shareddb.server.launcher.terminal.Output}.
- */
-@NullMarked
-package io.shareddb.server.launcher.terminal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Holds the modules to the direction of their dependencies. */
+@NullMarked
+package io.shareddb.architecture;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,161 @@
+package io.shareddb.launcher;
+
+import static io.shareddb.launcher.GeneratedPage.code;
+import static io.shareddb.launcher.GeneratedPage.markdown;
+import static io.shareddb.launcher.GeneratedPage.table;
+
+import io.shareddb.node.config.Setting;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Generates {@code docs/reference/cli.md} from the model of the commands. */
+class CliReferenceTest {
+    private static final Set<String> SETTING_FLAGS =
+            Arrays.stream(Setting.values()).map(Setting::flag).collect(Collectors.toSet());
+
+    private final CommandLine shareddb = Main.commandLine();
+
+    @Test
+    void referenceMatchesTheCommands() throws IOException {
+        List<ArgSpec> common = command("status").getCommandSpec().args().stream()
+                .filter(CliReferenceTest::isCommon)
+                .toList();
+
+        GeneratedPage.verify(
+                "cli.md",
+                getClass(),
+                Map.of(
+                        "common options", argumentTable(common),
+                        "exit codes", exitCodes(),
+                        "overview", overview(),
+                        "commands", sections()));
+    }
+
+    private CommandLine command(String name) {
+        return Objects.requireNonNull(shareddb.getSubcommands().get(name));
+    }
+
+    /** Returns the commands of {@code section} that do something, which excludes the nouns. */
+    private Stream<CommandSpec> commands(HelpLayout.Section section) {
+        return section.commands().stream()
+                .flatMap(name -> CommandLineTest.tree(command(name)))
+                .filter(command -> command.getSubcommands().isEmpty())
+                .map(CommandLine::getCommandSpec);
+    }
+
+    private Stream<CommandSpec> commands() {
+        return HelpLayout.SECTIONS.stream().flatMap(this::commands);
+    }
+
+    private static String name(CommandSpec command) {
+        return command.qualifiedName().substring("shareddb ".length());
+    }
+
+    private String exitCodes() {
+        return table(
+                List.of("Code", "Meaning"),
+                commands()
+                        .flatMap(command -> command.usageMessage().exitCodeList().entrySet().stream())
+                        .map(entry -> List.of(entry.getKey(), entry.getValue()))
+                        .distinct()
+                        .sorted(Comparator.comparingInt(
+                                row -> Integer.parseInt(row.get(0).replaceFirst(",.*", ""))))
+                        .toList());
+    }
+
+    private String overview() {
+        return table(
+                List.of("Command", "Purpose"),
+                commands()
+                        .map(command -> List.of(
+                                "[" + code(name(command)) + "](#"
+                                        + name(command).replace(' ', '-') + ")",
+                                markdown(command.usageMessage().description()[0])))
+                        .toList());
+    }
+
+    private String sections() {
+        StringBuilder text = new StringBuilder();
+        for (HelpLayout.Section section : HelpLayout.SECTIONS) {
+            text.append("## ").append(section.title()).append("\n\n");
+            commands(section).forEach(command -> text.append(describe(command)));
+        }
+        return text.toString();
+    }
+
+    private static String describe(CommandSpec command) {
+        StringBuilder text =
+                new StringBuilder("### " + name(command) + "\n\n```text\n" + command.qualifiedName() + " [OPTIONS]");
+        command.positionalParameters().forEach(parameter -> text.append(' ').append(label(parameter)));
+        text.append("\n```\n\n");
+        for (String paragraph : command.usageMessage().description()) {
+            text.append(markdown(paragraph)).append("\n\n");
+        }
+        boolean hasSettings = command.findOption(Setting.DATA_DIR.flag()) != null;
+        if (hasSettings) {
+            text.append("Every [setting](settings.md) except the secrets is also an option of this command.\n\n");
+        }
+        text.append(argumentTable(Stream.<ArgSpec>concat(
+                        command.positionalParameters().stream(),
+                        command.options().stream()
+                                .filter(option -> !option.usageHelp() && !isCommon(option))
+                                .filter(option -> !hasSettings || !SETTING_FLAGS.contains(option.longestName()))
+                                .sorted(Comparator.comparingInt(OptionSpec::order)))
+                .toList()));
+        String[] examples = command.usageMessage().footer();
+        if (examples.length > 0) {
+            text.append("```sh\n")
+                    .append(String.join("\n", examples).stripIndent())
+                    .append("\n```\n\n");
+        }
+        return text.toString();
+    }
+
+    /** The connection options form the only group of options. */
+    private static boolean isCommon(ArgSpec argument) {
+        return argument.group() != null
+                || (argument instanceof OptionSpec option
+                        && option.longestName().equals("--output"));
+    }
+
+    private static String argumentTable(List<ArgSpec> arguments) {
+        return table(
+                List.of("Argument or option", "Description"),
+                arguments.stream()
+                        .map(argument -> List.of(code(label(argument)), description(argument)))
+                        .toList());
+    }
+
+    private static String label(ArgSpec argument) {
+        if (argument instanceof OptionSpec option) {
+            String names = String.join(", ", option.names());
+            if (option.arity().max() == 0) {
+                return names;
+            }
+            return names + (option.arity().min() == 0 ? "[=" + option.paramLabel() + "]" : " " + option.paramLabel());
+        }
+        String label = argument.paramLabel() + (argument.isMultiValue() ? "..." : "");
+        return argument.arity().min() == 0 ? "[" + label + "]" : label;
+    }
+
+    private static String description(ArgSpec argument) {
+        String text = markdown(String.join(" ", argument.description()));
+        if (argument.showDefaultValue() == Visibility.ALWAYS) {
+            return text + " Default: " + code(argument.defaultValue()) + ".";
+        }
+        return argument.isOption() && argument.required() ? text + " Required." : text;
+    }
+}

@@ -1,0 +1,231 @@
+package io.shareddb.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.shareddb.launcher.CommandLineTest.Outcome;
+import io.shareddb.launcher.client.RecordedApi;
+import io.shareddb.launcher.terminal.ExitCodes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ManagementCommandsTest {
+    private static final String CLUSTER = """
+            {"name": "shop", "epoch": "7", "leader": "node1",
+             "health": {"level": "warn", "sentence": "1 of 2 nodes healthy", "advice": "Look."},
+             "nodes": [
+              {"id": "node1", "role": "leader", "state": "LEADING", "votes": true, "mysql": "127.0.0.1:3307", "lagSeconds": 0, "reason": ""},
+              {"id": "node2", "role": "none", "state": "STARTING", "votes": null, "reason": "waits for its engine"}]}
+            """;
+
+    private RecordedApi api;
+
+    ManagementCommandsTest() throws IOException {
+        api = new RecordedApi();
+    }
+
+    @BeforeEach
+    void answer() {
+        api.on("GET /v1/cluster", 200, CLUSTER);
+    }
+
+    @AfterEach
+    void close() {
+        api.close();
+    }
+
+    private Outcome run(String... arguments) {
+        List<String> all = new ArrayList<>(List.of(arguments));
+        all.addAll(List.of("--url", api.url()));
+        return CommandLineTest.run(all.toArray(String[]::new));
+    }
+
+    @Test
+    void statusSaysHowTheClusterIsAndWhyANodeDoesNotServe() {
+        Outcome status = run("status");
+
+        assertThat(status.exitCode()).isZero();
+        assertThat(status.out())
+                .contains("shop: 1 of 2 nodes healthy", "Leader: node1, epoch 7. Look.", "node2: waits for its engine");
+    }
+
+    @Test
+    void statusOfAClusterWithoutALeaderHasAnExitCodeOfItsOwn() throws IOException {
+        try (RecordedApi leaderless =
+                new RecordedApi().on("GET /v1/cluster", 200, "{\"leader\": null, \"nodes\": []}")) {
+            assertThat(CommandLineTest.run("status", "--url", leaderless.url(), "-o", "json")
+                            .exitCode())
+                    .isEqualTo(ExitCodes.UNREACHABLE);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"400,7", "401,8", "403,8", "404,7", "409,7", "500,1", "503,6"})
+    void exitCodeTellsWhatKindOfErrorItWas(int status, int exitCode) {
+        api.on("POST /v1/nodes/node2/drain", status, "{\"title\": \"No\", \"detail\": \"because\"}");
+
+        Outcome outcome = run("node", "drain", "node2");
+
+        assertThat(outcome.exitCode()).isEqualTo(exitCode);
+        assertThat(outcome.err()).contains("No: because");
+    }
+
+    @Test
+    void dryRunChangesNothingAndSaysWhatStandsAgainstIt() {
+        api.on(
+                "DELETE /v1/nodes/node2?dryRun=true",
+                200,
+                "{\"allowed\": false, \"checks\": [{\"level\": \"error\", \"text\": \"node1 is down\"}]}");
+
+        Outcome outcome = run("node", "remove", "node2", "--dry-run");
+
+        assertThat(outcome.exitCode()).isEqualTo(ExitCodes.REFUSED);
+        assertThat(outcome.out()).contains("not possible", "error: node1 is down");
+        assertThat(api.requests()).containsExactly("DELETE /v1/nodes/node2?dryRun=true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node remove node2", "node reseed node2", "secret delete x"})
+    void nothingIsDestroyedWithoutBeingAskedFor(String command) {
+        Outcome outcome = run(command.split(" "));
+
+        assertThat(outcome.exitCode()).isEqualTo(ExitCodes.USAGE);
+        assertThat(outcome.err()).contains("Add --yes");
+        assertThat(api.asked()).isEmpty();
+    }
+
+    @Test
+    void waitingEndsWithTheOperation() {
+        String running =
+                "{\"id\": \"op-1\", \"title\": \"Reseed node2\", \"state\": \"running\", \"phase\": \"copying\", \"percent\": 10}";
+        api.on("POST /v1/nodes/node2/reseed", 202, "{\"operation\": " + running + "}")
+                .on("GET /v1/operations/op-1", 200, running)
+                .on("GET /v1/operations/op-1", 200, "{\"id\": \"op-1\", \"state\": \"done\"}");
+
+        Outcome outcome = run("node", "reseed", "node2", "--yes", "--wait");
+
+        assertThat(outcome.exitCode()).as(outcome.err()).isZero();
+        assertThat(outcome.out()).contains("node2 is reseeded");
+        assertThat(outcome.err()).contains("10% copying");
+    }
+
+    @Test
+    void operationThatFailsSaysWhy() {
+        api.on(
+                        "POST /v1/cluster/switchover",
+                        202,
+                        "{\"operation\": {\"id\": \"op-1\", \"title\": \"Switch over\", \"state\": \"running\"}}")
+                .on(
+                        "GET /v1/operations/op-1",
+                        200,
+                        "{\"state\": \"failed\", \"title\": \"Switch over\", \"problem\": {\"status\": 409, \"detail\": \"node2 is drained\"}}");
+
+        Outcome outcome = run("cluster", "switchover", "node2");
+
+        assertThat(outcome.exitCode()).isEqualTo(ExitCodes.REFUSED);
+        assertThat(outcome.err()).contains("Switch over failed: node2 is drained");
+    }
+
+    @Test
+    void queryPrintsRowsAsTheyComeAndExactly() {
+        api.on("POST /v1/query", 200, """
+                {"columns":[{"name":"id","type":"bigint unsigned"},{"name":"price","type":"decimal(10,2)"},{"name":"pic","type":"blob"}]}
+                ["18446744073709551615","1.10","AQ8="]
+                [2,null,null]
+                {"truncated":false,"millis":1.2,"node":"node2","seq":"77"}
+                """);
+
+        assertThat(run("query", "SELECT :a", "-p", "a=b=c").out())
+                .isEqualTo("id\tprice\tpic\n18446744073709551615\t1.10\t0x010F\n2\tNULL\tNULL\n");
+        assertThat(run("query", "SELECT 1", "-o", "csv").out())
+                .isEqualTo("id,price,pic\n18446744073709551615,1.10,0x010F\n2,,\n");
+        assertThat(run("query", "SELECT 1", "-o", "json").out())
+                .contains(",\"rows\":[", "[2,null,null]", "\"seq\":\"77\"}");
+        assertThat(api.asked().get(0).body()).contains("\"parameters\":{\"a\":\"b=c\"}", "\"write\":false");
+    }
+
+    @Test
+    void resultThatBreaksOffIsAnError() {
+        api.on("POST /v1/query", 200, "{\"columns\":[{\"name\":\"a\",\"type\":\"int\"}]}\n[1]\n");
+
+        Outcome outcome = run("query", "SELECT 1");
+
+        assertThat(outcome.exitCode()).isEqualTo(ExitCodes.FAILED);
+        assertThat(outcome.err()).contains("the result is incomplete");
+    }
+
+    /** The web UI shows these commands; see endpoints.js. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "status",
+                "status --history 1h",
+                "node show node1",
+                "node add 10.0.0.4",
+                "node remove node1",
+                "node remove node1 --dry-run",
+                "cluster switchover node2",
+                "cluster switchover node2 --dry-run",
+                "node drain node1",
+                "node resume node1",
+                "node reseed node1 --wait",
+                "event list",
+                "operation show op-1",
+                "transaction list --since 1h --table a.b",
+                "transaction show 7",
+                "transaction undo 7 --on-conflict keep",
+                "cluster restore --at 7 --table a --wait",
+                "operation cancel op-1",
+                "query SHOW_DATABASES",
+                "query --write DELETE -p id=1 -p k=x=y",
+                "query --database shop --consistency strong --write -p a=1 SELECT",
+                "query --_a_comment",
+                "session list",
+                "session kill 7",
+                "session kill 7 --query",
+                "statement list --since 1h",
+                "statement list --slow --since 1h",
+                "audit list",
+                "audit verify",
+                "setting list",
+                "setting set a=1 b=2",
+                "setting reset a",
+                "setting access",
+                "setting check-address 10.0.0.1",
+                "secret list",
+                "secret get A",
+                "secret set A",
+                "secret delete A",
+                "token list",
+                "token create --name ci --scope read --days 90",
+                "token revoke t-1"
+            })
+    void commandsThatTheWebUiShowsCanBeTyped(String command) {
+        assertThatCode(() -> Main.commandLine().parseArgs(command.split(" "))).doesNotThrowAnyException();
+    }
+
+    @Test
+    void shellsCompleteEveryCommand() {
+        assertThat(CommandLineTest.run("completion").out())
+                .contains("complete -F", "switchover", "support-bundle", "--dry-run");
+    }
+
+    @Test
+    void restoreDistinguishesItsTargetFromItsOwnTransaction() {
+        api.on("POST /v1/restore", 200, "{\"seq\": \"22\", \"undoSeq\": \"21\", \"tables\": [{}]}");
+
+        assertThat(run("cluster", "restore", "--at", "18", "--table", "shop", "--yes")
+                        .out())
+                .contains(
+                        "its state after transaction 18",
+                        "committed as transaction 22",
+                        "shareddb cluster restore --at 21 --table shop");
+    }
+}

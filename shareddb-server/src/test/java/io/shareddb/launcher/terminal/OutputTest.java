@@ -1,0 +1,107 @@
+package io.shareddb.launcher.terminal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class OutputTest {
+    private static final List<Column> COLUMNS =
+            List.of(Column.of("NAME", "/name"), Column.of("FREE", "/disk/free").as(Figures::bytes));
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    private Output output(OutputFormat format, String descriptors) {
+        return new Output(format, new Terminal(new PrintWriter(out), new PrintWriter(err), descriptors, true));
+    }
+
+    private static JsonNode json(String text) throws Exception {
+        return JsonMapper.builder().build().readTree(text);
+    }
+
+    @Test
+    void peopleGetFiguresAndProgramsGetValues() throws Exception {
+        JsonNode answer = json("""
+                {"items": [{"name": "a, \\"b\\"", "disk": {"free": 171300000000}}, {"name": "", "disk": {"free": null}}]}
+                """);
+
+        output(OutputFormat.table, "").list(answer, answer.path("items"), COLUMNS);
+        output(OutputFormat.csv, "").list(answer, answer.path("items"), COLUMNS);
+
+        assertThat(out.toString().lines())
+                .containsExactly(
+                        "NAME    FREE",
+                        "a, \"b\"  171.3 GB",
+                        "name,disk.free",
+                        "\"a, \"\"b\"\"\",171300000000",
+                        "\"\",");
+    }
+
+    @Test
+    void rowsLookAsTheMariadbClientPrintsThem() {
+        try (RowPrinter rows = output(OutputFormat.table, "1").rows(List.of("id", "name"), List.of(true, false))) {
+            rows.row(Arrays.asList("7", "Zoë 東京"));
+            rows.row(Arrays.asList("12", null));
+            rows.row(Arrays.asList("13", "two\nlines"));
+        }
+
+        assertThat(out.toString().lines())
+                .containsExactly(
+                        "+----+----------+",
+                        "| id | name     |",
+                        "+----+----------+",
+                        "|  7 | Zoë 東京 |",
+                        "| 12 | NULL     |",
+                        "| 13 | two      |",
+                        "|    | lines    |",
+                        "+----+----------+");
+    }
+
+    @Test
+    void tabsInValuesDoNotLookLikeTabsBetweenThem() {
+        try (RowPrinter rows = output(OutputFormat.tsv, "").rows(List.of("a", "b"), List.of(false, false))) {
+            rows.row(Arrays.asList("x\ty\\", null));
+        }
+
+        assertThat(out).hasToString("a\tb\nx\\ty\\\\\tNULL\n");
+    }
+
+    @Test
+    void valuesCannotControlTheTerminal() throws Exception {
+        output(OutputFormat.table, "1").list(json("{}"), List.of(json("{\"name\": \"\\u001b]0;x\\u0007\"}")), COLUMNS);
+
+        assertThat(out.toString()).doesNotContain("\u001b", "\u0007").contains("?]0;x?");
+    }
+
+    @Test
+    void progressIsOneLineOnATerminalAndAFewElsewhere() {
+        Progress watched = new Progress(output(OutputFormat.table, "2").terminal());
+        watched.show(50, "copying", 90);
+        watched.end();
+        assertThat(err.toString())
+                .contains("[###############---------------] 50% copying, 1m30s left")
+                .doesNotContain("\n");
+
+        err.getBuffer().setLength(0);
+        Progress logged = new Progress(output(OutputFormat.table, "").terminal());
+        logged.show(50, "copying", 90);
+        logged.show(60, "copying", 80);
+        logged.show(99, "catching up", 1);
+        logged.end();
+        assertThat(err.toString().lines()).containsExactly("50% copying", "99% catching up");
+    }
+
+    @Test
+    void coloursAreForTerminalsAlone() {
+        assertThat(output(OutputFormat.table, "1").terminal().colour(Terminal.Colour.GOOD, "ok"))
+                .isEqualTo("\u001b[32mok\u001b[0m");
+        assertThat(output(OutputFormat.table, "02").terminal().colour(Terminal.Colour.GOOD, "ok"))
+                .isEqualTo("ok");
+    }
+}

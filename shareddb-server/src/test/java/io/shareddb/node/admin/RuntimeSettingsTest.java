@@ -1,0 +1,83 @@
+package io.shareddb.node.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.settings.ChangedSettings;
+import io.shareddb.cluster.member.FileStateStore;
+import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.Setting;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RuntimeSettingsTest {
+    @TempDir
+    Path directory;
+
+    private RuntimeSettings start() {
+        NodeConfig config = NodeConfig.read(
+                Map.of("DB_INIT_PASS", "secret", "CLUSTER_SIZE", "1", "MAX_CONNECTIONS", "50"), Map.of());
+        return new RuntimeSettings(config, new FileStateStore(directory));
+    }
+
+    @Test
+    void changeCountsAtOnceAndAfterARestartUntilItIsTakenBack() {
+        RuntimeSettings settings = start();
+        List<Integer> heard = new ArrayList<>();
+        settings.onChange(config -> heard.add(config.limits().maxConnections()));
+        settings.take(settings.changedBy(Map.of("MAX_CONNECTIONS", Optional.of("60")), 3));
+        assertThat(heard).containsExactly(50, 60);
+
+        RuntimeSettings again = start();
+        assertThat(again.now().limits().maxConnections()).isEqualTo(60);
+        assertThat(again.now().settings().source(Setting.MAX_CONNECTIONS)).isEqualTo("cluster");
+        again.take(again.changedBy(Map.of("MAX_CONNECTIONS", Optional.empty()), 3));
+        assertThat(again.now().limits().maxConnections()).isEqualTo(50);
+        assertThat(again.now().settings().source(Setting.MAX_CONNECTIONS)).isEqualTo("environment");
+    }
+
+    @Test
+    void olderChangesOfOtherNodesDoNotCount() {
+        RuntimeSettings settings = start();
+        settings.take(new ChangedSettings(4, 2, Map.of("MAX_CONNECTIONS", "70")));
+        settings.take(new ChangedSettings(4, 1, Map.of("MAX_CONNECTIONS", "71")));
+        settings.take(new ChangedSettings(3, 9, Map.of("MAX_CONNECTIONS", "72")));
+        assertThat(settings.now().limits().maxConnections()).isEqualTo(70);
+        settings.take(new ChangedSettings(5, 1, Map.of("MAX_CONNECTIONS", "73", "OF_A_LATER_VERSION", "x")));
+        assertThat(settings.now().limits().maxConnections()).isEqualTo(73);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MAX_CONNECTIONS, none, 400, bad-request",
+        "ALLOWED_CLIENTS, example.org, 400, bad-request",
+        "CLIENT_PORT, 3308, 409, needs-restart",
+        "DB_INIT_PASS, other, 409, needs-restart",
+        "NO_SETTING, 1, 404, no-such-setting",
+    })
+    void whatCannotBeChangedSaysWhy(String name, String value, int status, String code) {
+        assertThatThrownBy(() -> start().changedBy(Map.of(name, Optional.of(value)), 1))
+                .isInstanceOfSatisfying(ProblemException.class, refused -> {
+                    assertThat(refused.problem().status()).isEqualTo(status);
+                    assertThat(refused.problem().code()).isEqualTo(code);
+                });
+    }
+
+    @Test
+    void secretsAreNotShownAndAddressesAreCheckedByTheRulesOfNow() {
+        RuntimeSettings settings = start();
+        assertThat(settings.groups().toString()).doesNotContain("secret,").contains("MAX_CONNECTIONS");
+        assertThat(settings.rule("192.0.2.9")).isEmpty();
+        settings.take(settings.changedBy(Map.of("ALLOWED_CLIENTS", Optional.of("127.0.0.1, 10.0.0.0/8")), 1));
+        assertThat(settings.rule("10.1.2.3")).contains("10.0.0.0/8");
+        assertThatThrownBy(() -> settings.rule("example.org")).isInstanceOf(ProblemException.class);
+    }
+}

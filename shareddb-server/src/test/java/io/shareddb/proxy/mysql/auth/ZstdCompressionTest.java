@@ -1,0 +1,114 @@
+package io.shareddb.proxy.mysql.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.shareddb.protocol.wire.CompressedPackets;
+import io.shareddb.protocol.wire.Compression;
+import io.shareddb.protocol.wire.MalformedPacketException;
+import java.nio.charset.StandardCharsets;
+import java.util.Random;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ZstdCompressionTest {
+    private static final byte[] TEXT = "abcdefghij".repeat(3000).getBytes(StandardCharsets.US_ASCII);
+
+    private static final int MEMORY_KB = 20 << 10;
+
+    private final Semaphore memory = new Semaphore(MEMORY_KB);
+
+    @AfterEach
+    void allMemoryIsReturned() {
+        assertThat(memory.availablePermits()).isEqualTo(MEMORY_KB);
+    }
+
+    /** Decodes a packet with the given body, which arrives in small parts. */
+    private static byte[] decode(Compression compression, ByteBuf body, int announced) {
+        EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
+        CompressedPackets.addTo(channel.pipeline(), channel.pipeline().firstContext(), compression);
+        try {
+            channel.writeInbound(Unpooled.buffer()
+                    .writeMediumLE(body.readableBytes())
+                    .writeByte(0)
+                    .writeMediumLE(announced));
+            while (body.isReadable()) {
+                channel.writeInbound(body.readBytes(Math.min(body.readableBytes(), 17)));
+            }
+            ByteBuf all = Unpooled.buffer();
+            channel.inboundMessages().forEach(piece -> all.writeBytes((ByteBuf) piece));
+            return ByteBufUtil.getBytes(all);
+        } finally {
+            channel.finishAndReleaseAll();
+        }
+    }
+
+    @Test
+    void longPacketComesBackInPieces() {
+        byte[] text = "0123456789".repeat(1_000_000).getBytes(StandardCharsets.US_ASCII);
+        Compression compression = BudgetedCompression.zstd(3, memory);
+        ByteBuf packed = Unpooled.buffer();
+        compression.compress(Unpooled.wrappedBuffer(text), packed);
+        assertThat(decode(compression, packed, text.length)).isEqualTo(text);
+    }
+
+    @Test
+    void packetsBeyondTheNodesMemoryAreRefused() {
+        Compression compression = BudgetedCompression.zstd(3, memory);
+        ByteBuf packed = Unpooled.buffer();
+        compression.compress(Unpooled.wrappedBuffer(new byte[15 << 20]), packed);
+        memory.acquireUninterruptibly(MEMORY_KB / 2);
+        assertThatThrownBy(() -> decode(compression, packed, 15 << 20))
+                .hasMessageContaining("half of the operator's heap");
+        memory.release(MEMORY_KB / 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 0, 1, 3, 6, 22, 255})
+    void bytesComeBackAtEveryLevelThatAClientMayAskFor(int level) {
+        Compression compression = BudgetedCompression.zstd(level, memory);
+        ByteBuf out = Unpooled.buffer().writeByte(7);
+        assertThat(compression.compress(Unpooled.wrappedBuffer(TEXT), out)).isTrue();
+        assertThat(out.readableBytes()).isLessThan(200);
+        assertThat(decode(compression, out.skipBytes(1), TEXT.length)).isEqualTo(TEXT);
+    }
+
+    @Test
+    void whatWouldNotBeShorterIsNotCompressed() {
+        byte[] noise = new byte[1000];
+        new Random(1).nextBytes(noise);
+        assertThat(BudgetedCompression.zstd(3, memory).compress(Unpooled.wrappedBuffer(noise), Unpooled.buffer()))
+                .isFalse();
+    }
+
+    @Test
+    void cutOrChangedOrMisnamedIsRefused() {
+        Compression compression = BudgetedCompression.zstd(3, memory);
+        ByteBuf packed = Unpooled.buffer();
+        compression.compress(Unpooled.wrappedBuffer(TEXT), packed);
+        for (int cut = 0; cut < packed.readableBytes(); cut++) {
+            ByteBuf shorter = packed.copy(0, cut);
+            assertThatThrownBy(() -> decode(compression, shorter, TEXT.length))
+                    .isInstanceOf(MalformedPacketException.class);
+        }
+        for (int claimed : new int[] {1, TEXT.length - 1, TEXT.length + 1, 0xffffff}) {
+            assertThatThrownBy(() -> decode(compression, packed.copy(), claimed))
+                    .isInstanceOf(MalformedPacketException.class);
+        }
+        for (int seed = 0; seed < 1000; seed++) {
+            byte[] noise = new byte[200];
+            new Random(seed).nextBytes(noise);
+            System.arraycopy(new byte[] {0x28, (byte) 0xb5, 0x2f, (byte) 0xfd}, 0, noise, 0, 4); // zstd's mark
+            assertThatThrownBy(() -> decode(compression, Unpooled.wrappedBuffer(noise), 5000))
+                    .isInstanceOf(MalformedPacketException.class);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.shareddb.proxy.mysql.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
+import io.shareddb.engine.mysql.sql.ClientCharset;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClientCharsetTest {
+    /** Each character's last byte is 5c, that of a backslash. */
+    @ParameterizedTest
+    @CsvSource({"big5, Big5, 功", "gbk, GBK, 誠", "sjis, Shift_JIS, 表", "cp932, windows-31j, 表", "gb18030, GB18030, 誠"})
+    void aCharacterThatEndsAsABackslashEscapesNothing(String name, String javaName, String character) {
+        byte[] bytes = ("SELECT '" + character + "', GET_LOCK('a', 1)").getBytes(Charset.forName(javaName));
+        String sql = new String(bytes, StandardCharsets.ISO_8859_1);
+        assertThat(bytes[9]).isEqualTo((byte) '\\');
+        assertThat(StatementClassifier.classify(sql).pins()).isFalse();
+        String hidden = ClientCharset.of(name).hideTrailingBytes(sql);
+        assertThat(hidden).hasSameSizeAs(sql);
+        assertThat(StatementClassifier.classify(hidden).pins()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"big5, Big5, 功", "gbk, GBK, 誠", "sjis, Shift_JIS, 表", "gb18030, GB18030, 誠"})
+    void aDefinitionThatIsRewrittenKeepsItsCharacters(String name, String javaName, String character) {
+        Charset java = Charset.forName(javaName);
+        String comment = "COMMENT '" + character + "', ADD u UUID DEFAULT UUID()";
+        String sql = new String(("ALTER TABLE t ADD a INT " + comment).getBytes(java), StandardCharsets.ISO_8859_1);
+        String marked = ClientCharset.of(name).markTrailingBytes(sql);
+        assertThat(ClientCharset.unmarkTrailingBytes(marked)).isEqualTo(sql);
+        String rewritten = new MariaDbFamily()
+                .definitions()
+                .rewrite(marked, true, "3-", table -> false)
+                .sql();
+        byte[] bytes = ClientCharset.unmarkTrailingBytes(rewritten).getBytes(StandardCharsets.ISO_8859_1);
+        assertThat(new String(bytes, java))
+                .contains("''" + character + "''")
+                .containsPattern("shareddb_\\p{XDigit}+_rows");
+    }
+
+    @Test
+    void aByteThatCannotFollowIsACharacterOfItsOwn() {
+        String sql = "SELECT '\u00bf', GET_LOCK('a', 1)"; // a quote is no second byte
+        for (ClientCharset charset : ClientCharset.values()) {
+            assertThat(charset.hideTrailingBytes(sql)).isEqualTo(sql);
+        }
+    }
+
+    @Test
+    void fourBytesAreOneCharacterOfGb18030() {
+        assertThat(ClientCharset.GB18030.hideTrailingBytes("\u00810\u00810'")).isEqualTo("\u0081\u00b0\u0081\u00b0'");
+    }
+
+    @Test
+    void loginsNameACollation() {
+        assertThat(ClientCharset.ofCollation(1)).isEqualTo(ClientCharset.BIG5);
+        assertThat(ClientCharset.ofCollation(45)).isEqualTo(ClientCharset.PLAIN);
+    }
+}

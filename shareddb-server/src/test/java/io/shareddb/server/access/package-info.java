@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.server.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.server.accounts;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.server.backend;
-
-import org.jspecify.annotations.NullMarked;

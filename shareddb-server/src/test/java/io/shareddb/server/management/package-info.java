@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.server.management;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.server.routing;
-
-import org.jspecify.annotations.NullMarked;

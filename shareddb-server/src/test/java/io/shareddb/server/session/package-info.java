@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.server.session;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.server.statistics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.shareddb.server.tls;
-
-import org.jspecify.annotations.NullMarked;
