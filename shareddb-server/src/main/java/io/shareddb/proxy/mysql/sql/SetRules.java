@@ -28,8 +28,6 @@ final class SetRules {
     /** Of those that are not repeatable: they can be switched off. */
     private static final Set<String> CAN_END = Set.of("TIMESTAMP", "PROFILING");
 
-    private static final Set<String> GLOBAL = Set.of("GLOBAL", "PERSIST", "PERSIST_ONLY");
-
     /** After {@code @@} without a scope they are for the next transaction only. */
     private static final Set<String> OF_NEXT_TRANSACTION =
             Set.of("TRANSACTION_ISOLATION", "TX_ISOLATION", "TRANSACTION_READ_ONLY", "TX_READ_ONLY");
@@ -46,16 +44,6 @@ final class SetRules {
     /** A variable that says what the engine reports. */
     static boolean isTracker(Token name) {
         return name.text().toUpperCase(Locale.ROOT).startsWith(TRACKERS);
-    }
-
-    /** Of more than the session, {@code word} being in upper case. */
-    static boolean isGlobalScope(String word) {
-        return GLOBAL.contains(word);
-    }
-
-    private static boolean isGlobal(String variable) {
-        int point = variable.indexOf('.');
-        return point > 0 && isGlobalScope(variable.substring(0, point));
     }
 
     static Statement set(List<Token> tokens) {
@@ -119,8 +107,8 @@ final class SetRules {
                 at = endOfValue(tokens, at) + 1;
                 continue;
             }
-            boolean global =
-                    isGlobalScope(tokens.get(at).text()) && tokens.get(at).kind() == Token.Kind.WORD;
+            boolean global = SystemVariableNames.isGlobalScope(tokens.get(at).text())
+                    && tokens.get(at).kind() == Token.Kind.WORD;
             if (global || isScope(tokens.get(at))) {
                 globalScope = global;
                 at++;
@@ -153,7 +141,7 @@ final class SetRules {
                     && !name.scoped()
                     && OF_NEXT_TRANSACTION.contains(variable)) {
                 leaves.add(SessionPin.of(SessionPin.Reason.NEXT_TRANSACTION));
-            } else if ((globalScope && name.isName()) || isGlobal(variable)) {
+            } else if ((globalScope && name.isName()) || SystemVariableNames.isGlobal(variable)) {
                 others = true;
                 if (!names.contains(Statement.GLOBALS)) {
                     names.add(Statement.GLOBALS);

@@ -62,21 +62,13 @@ final class Token {
                 begin + 1 < end && "'\"`".indexOf(sql.charAt(begin + 1)) >= 0
                         ? unquoted(begin + 1)
                         : sql.substring(begin + 1, end);
-            case SYSTEM_VARIABLE -> systemVariable();
+            case SYSTEM_VARIABLE -> SystemVariableNames.normalize(sql.substring(begin + 2, end));
         };
     }
 
     private String unquoted(int quote) {
         boolean closed = end - quote > 1 && sql.charAt(end - 1) == sql.charAt(quote);
         return sql.substring(quote + 1, closed ? end - 1 : end);
-    }
-
-    private String systemVariable() {
-        String name = sql.substring(begin + 2, end).replace("`", "").toUpperCase(Locale.ROOT);
-        int point = name.indexOf('.');
-        return point < 0 || SetRules.isGlobalScope(name.substring(0, point))
-                ? name
-                : name.substring(name.lastIndexOf('.') + 1);
     }
 
     /** Tells whether this is a system variable that names its scope. */
