@@ -22,6 +22,11 @@ public final class SqlTokens {
         SYSTEM_VARIABLE,
         /** One other character. */
         SYMBOL,
+        /**
+         * A comment, or the opening or closing marker of an executable comment. Only {@link #advanceWithComments}
+         * returns this kind.
+         */
+        COMMENT,
         END
     }
 
@@ -32,6 +37,7 @@ public final class SqlTokens {
     private final boolean ansiQuotes;
     private @Nullable BitSet commentEnds; // offsets that close executable comments; null while there was none
     private boolean inExecutableComment; // at the offset "scanned"
+    private boolean openedInExecutableComment; // the state before the latest opening marker
     private int scanned; // comments before this offset are known, also after returnTo
     private int numberBegin; // of the last literal with a fraction or an exponent
     private int numberEnd;
@@ -76,13 +82,51 @@ public final class SqlTokens {
         next = mark;
     }
 
+    /** Moves to the next token that is not a comment. */
     public Kind advance() {
+        Kind found;
+        do {
+            found = advanceWithComments();
+        } while (found == Kind.COMMENT);
+        return found;
+    }
+
+    /** Moves to the next token or comment. A line comment ends before its line feed. */
+    public Kind advanceWithComments() {
         kind = read();
         return kind;
     }
 
+    /** Tells whether the present token is {@code /*!} or {@code /*M!}, including the version number, if any. */
+    public boolean opensExecutableComment() {
+        return kind == Kind.COMMENT
+                && sql.charAt(begin) == '/'
+                && end - begin > 2
+                && (sql.charAt(begin + 2) == '!'
+                        || (end - begin > 3 && sql.charAt(begin + 2) == 'M' && sql.charAt(begin + 3) == '!'));
+    }
+
+    /** Tells whether the present token is the closing marker of an executable comment, even an unmatched one. */
+    public boolean closesExecutableComment() {
+        return kind == Kind.COMMENT && sql.charAt(begin) == '*';
+    }
+
+    /**
+     * Extends an opening marker to the end of its comment, as an engine does when the version is too new. Has no effect
+     * on other tokens. Call it at most once for a token, and do not combine it with {@link #returnTo}.
+     */
+    public void skipExecutableComment() {
+        if (opensExecutableComment()) {
+            inExecutableComment = openedInExecutableComment;
+            skipToCommentEnd();
+            end = next;
+        }
+    }
+
     private Kind read() {
-        skipBlank();
+        while (next < sql.length() && sql.charAt(next) <= ' ') {
+            next++;
+        }
         begin = next;
         if (next >= sql.length()) {
             start = next;
@@ -101,6 +145,11 @@ public final class SqlTokens {
             }
             end = next;
             return Kind.WORD;
+        }
+        if (readComment(c)) {
+            start = begin;
+            end = next;
+            return Kind.COMMENT;
         }
         return switch (c) {
             case '`' -> {
@@ -150,7 +199,8 @@ public final class SqlTokens {
         return at;
     }
 
-    private static boolean isDigit(char c) {
+    /** Tells whether {@code c} is an ASCII digit. */
+    public static boolean isDigit(char c) {
         return c >= '0' && c <= '9';
     }
 
@@ -198,23 +248,20 @@ public final class SqlTokens {
         next = Math.min(next + 1, sql.length());
     }
 
-    private void skipBlank() {
-        while (next < sql.length()) {
-            char c = sql.charAt(next);
-            if (c <= ' ') {
+    /** Moves over the comment or marker that starts with {@code c}, and returns false if there is none. */
+    private boolean readComment(char c) {
+        if (c == '#' || (c == '-' && peek(1) == '-' && (next + 2 >= sql.length() || peek(2) <= ' '))) {
+            while (next < sql.length() && sql.charAt(next) != '\n') {
                 next++;
-            } else if (c == '#' || (c == '-' && peek(1) == '-' && (next + 2 >= sql.length() || peek(2) <= ' '))) {
-                while (next < sql.length() && sql.charAt(next) != '\n') {
-                    next++;
-                }
-            } else if (c == '/' && peek(1) == '*') {
-                skipComment();
-            } else if (c == '*' && peek(1) == '/' && (endsExecutableComment() || peek(2) != '*')) {
-                next += 2; // outside such a comment, this star multiplies if an ordinary comment follows it
-            } else {
-                return;
             }
+        } else if (c == '/' && peek(1) == '*') {
+            skipComment();
+        } else if (c == '*' && peek(1) == '/' && (endsExecutableComment() || peek(2) != '*')) {
+            next += 2; // outside such a comment, this star multiplies if an ordinary comment follows it
+        } else {
+            return false;
         }
+        return true;
     }
 
     private boolean endsExecutableComment() {
@@ -233,6 +280,7 @@ public final class SqlTokens {
         if (executable) {
             if (next >= scanned) {
                 commentEnds = commentEnds == null ? new BitSet() : commentEnds;
+                openedInExecutableComment = inExecutableComment;
                 inExecutableComment = true;
                 scanned = next + 1;
             }
@@ -242,6 +290,10 @@ public final class SqlTokens {
             }
             return;
         }
+        skipToCommentEnd();
+    }
+
+    private void skipToCommentEnd() {
         while (next < sql.length() && !(sql.charAt(next) == '*' && peek(1) == '/')) {
             next++;
         }
@@ -253,13 +305,19 @@ public final class SqlTokens {
         return next + ahead < sql.length() ? sql.charAt(next + ahead) : 0;
     }
 
-    private static boolean isWord(char c) {
+    /** Tells whether {@code c} can be part of a keyword, a number or an unquoted name. */
+    public static boolean isWord(char c) {
         return (c >= 'a' && c <= 'z')
                 || (c >= 'A' && c <= 'Z')
                 || (c >= '0' && c <= '9')
                 || c == '_'
                 || c == '$'
                 || c >= 0x80;
+    }
+
+    /** Tells whether the present token is a string, a quoted name or a quoted user variable. */
+    public boolean isQuoted() {
+        return kind == Kind.STRING || kind == Kind.NAME || (kind == Kind.USER_VARIABLE && start > begin + 1);
     }
 
     public boolean isSymbol(char symbol) {

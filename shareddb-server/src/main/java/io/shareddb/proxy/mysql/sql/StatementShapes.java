@@ -1,5 +1,6 @@
 package io.shareddb.proxy.mysql.sql;
 
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +23,7 @@ public final class StatementShapes {
 
     /** What {@code sql} has in common with others; empty if it must be read on its own. */
     public static Optional<String> of(String sql) {
+        // This loop runs for every query, so it avoids the work of the lexer by rejecting comments and escapes.
         int length = sql.length();
         if (length > MAX_LENGTH || !begins(sql)) {
             return Optional.empty();
@@ -32,10 +34,10 @@ public final class StatementShapes {
         while (at < length) {
             char c = sql.charAt(at);
             int start = at;
-            if (Tokenizer.isWordPart(c)) {
+            if (SqlTokens.isWord(c)) {
                 boolean digits = true;
-                while (at < length && Tokenizer.isWordPart(sql.charAt(at))) {
-                    digits &= Tokenizer.isDigit(sql.charAt(at++));
+                while (at < length && SqlTokens.isWord(sql.charAt(at))) {
+                    digits &= SqlTokens.isDigit(sql.charAt(at++));
                 }
                 if (isWord(sql, start, at, "EXECUTE") || isWord(sql, start, at, "PREPARE")) {
                     return Optional.empty(); // of a string

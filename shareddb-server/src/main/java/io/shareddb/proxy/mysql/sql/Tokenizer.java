@@ -45,12 +45,12 @@ final class Tokenizer {
             int begin = cursor.begin();
             Token.Kind kind =
                     switch (cursor.kind()) {
-                        case WORD -> isDigit(sql.charAt(begin)) ? Token.Kind.NUMBER : Token.Kind.WORD;
+                        case WORD -> SqlTokens.isDigit(sql.charAt(begin)) ? Token.Kind.NUMBER : Token.Kind.WORD;
                         case NAME -> Token.Kind.QUOTED_NAME;
                         case STRING -> Token.Kind.STRING;
                         case USER_VARIABLE -> Token.Kind.USER_VARIABLE;
                         case SYSTEM_VARIABLE -> Token.Kind.SYSTEM_VARIABLE;
-                        case SYMBOL, END -> Token.Kind.SYMBOL;
+                        case SYMBOL, COMMENT, END -> Token.Kind.SYMBOL;
                     };
             if (kind == Token.Kind.SYSTEM_VARIABLE) {
                 skipSystemName(sql, cursor);
@@ -66,7 +66,7 @@ final class Tokenizer {
     private static void skipSystemName(String sql, SqlTokens cursor) {
         while (true) {
             int at = cursor.mark();
-            if (at < sql.length() && (sql.charAt(at) == '`' || isWordPart(sql.charAt(at)))) {
+            if (at < sql.length() && (sql.charAt(at) == '`' || SqlTokens.isWord(sql.charAt(at)))) {
                 cursor.advance();
             }
             if (!sql.startsWith(".", cursor.mark())) {
@@ -74,14 +74,6 @@ final class Tokenizer {
             }
             cursor.advance();
         }
-    }
-
-    static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
-    }
-
-    static boolean isWordPart(char c) {
-        return isDigit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_' || c == '$' || c > 127;
     }
 
     private static final class TokenList extends AbstractList<Token> implements RandomAccess {
