@@ -3,6 +3,7 @@ package io.shareddb.api.data;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -34,22 +35,22 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
             return new NamedParameters(sql, names, values);
         }
         StringBuilder text = new StringBuilder(sql.length());
-        int at = 0;
-        while (at < sql.length()) {
-            int end = endOfLiteral(sql, at);
-            if (end == at && isName(sql, at)) {
-                end = at + 1;
+        int copied = 0;
+        SqlTokens tokens = new SqlTokens(sql, true);
+        while (tokens.advanceWithComments() != SqlTokens.Kind.END) {
+            tokens.skipExecutableComment();
+            int colon = tokens.begin();
+            if (tokens.isSymbol(':') && isName(sql, colon)) {
+                int end = colon + 1;
                 while (end < sql.length() && isWord(sql.charAt(end))) {
                     end++;
                 }
-                text.append(places(sql.substring(at + 1, end), parameters, names, values));
-            } else {
-                end = Math.max(end, at + 1);
-                text.append(sql, at, end);
+                text.append(sql, copied, colon)
+                        .append(places(sql.substring(colon + 1, end), parameters, names, values));
+                copied = end;
             }
-            at = end;
         }
-        return new NamedParameters(text.toString(), names, values);
+        return new NamedParameters(text.append(sql, copied, sql.length()).toString(), names, values);
     }
 
     private static String places(String name, JsonNode parameters, List<String> names, List<JsonNode> values) {
@@ -74,8 +75,7 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
     }
 
     private static boolean isName(String sql, int at) {
-        return sql.charAt(at) == ':'
-                && at + 1 < sql.length()
+        return at + 1 < sql.length()
                 && isWord(sql.charAt(at + 1))
                 && !Character.isDigit(sql.charAt(at + 1))
                 && (at == 0 || (sql.charAt(at - 1) != ':' && !isWord(sql.charAt(at - 1))));
@@ -83,27 +83,6 @@ record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
 
     private static boolean isWord(char c) {
         return Character.isLetterOrDigit(c) || c == '_';
-    }
-
-    /** Where quoted text or a comment that begins at {@code at} ends; {@code at} if none does. */
-    static int endOfLiteral(String sql, int at) {
-        char c = sql.charAt(at);
-        if (c == '\'' || c == '"' || c == '`') {
-            int end = at + 1;
-            while (end < sql.length() && sql.charAt(end) != c) {
-                end += sql.charAt(end) == '\\' && c != '`' ? 2 : 1;
-            }
-            return Math.min(end + 1, sql.length());
-        }
-        if (c == '#' || (sql.startsWith("--", at) && (at + 2 == sql.length() || sql.charAt(at + 2) <= ' '))) {
-            return behind("\n", sql, at);
-        }
-        return sql.startsWith("/*", at) ? behind("*/", sql, at + 2) : at;
-    }
-
-    private static int behind(String end, String sql, int from) {
-        int found = sql.indexOf(end, from);
-        return found < 0 ? sql.length() : found + end.length();
     }
 
     /** Gives a statement of {@link #sql} its values. */

@@ -1,5 +1,6 @@
 package io.shareddb.api.data;
 
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -21,18 +22,28 @@ final class StatementKeywords {
 
     /** The first word of {@code sql}, behind comments, if no statement begins with it. */
     static Optional<String> unknownFirstWord(String sql) {
-        int start = 0;
-        while (start < sql.length() && !Character.isLetter(sql.charAt(start))) {
-            if (sql.startsWith("/*!", start) || sql.startsWith("/*M!", start)) {
+        SqlTokens tokens = new SqlTokens(sql, true);
+        while (tokens.advanceWithComments() != SqlTokens.Kind.END) {
+            if (tokens.opensExecutableComment()) {
                 return Optional.empty(); // engines execute such comments
             }
-            start = Math.max(start + 1, NamedParameters.endOfLiteral(sql, start));
+            if (tokens.kind() == SqlTokens.Kind.COMMENT || tokens.isQuoted()) {
+                continue;
+            }
+            for (int at = tokens.begin(); at < tokens.mark(); at++) {
+                if (Character.isLetter(sql.charAt(at))) {
+                    return Optional.of(wordAt(sql, at)).filter(word -> !FIRST.contains(word.toUpperCase(Locale.ROOT)));
+                }
+            }
         }
+        return Optional.empty();
+    }
+
+    private static String wordAt(String sql, int start) {
         int end = start;
         while (end < sql.length() && Character.isLetterOrDigit(sql.charAt(end))) {
             end++;
         }
-        return Optional.of(sql.substring(start, end))
-                .filter(word -> !word.isEmpty() && !FIRST.contains(word.toUpperCase(Locale.ROOT)));
+        return sql.substring(start, end);
     }
 }
