@@ -32,4 +32,9 @@ class VersionCommentsTest {
 
         assertThat(VersionComments.asMariaDbReads(string + "/*!80000 */", true)).isEqualTo(string + "/* 80000 */");
     }
+
+    @Test
+    void emptyLineCommentEndsAtItsLineFeed() {
+        assertThat(VersionComments.asMariaDbReads("--\n/*!80000 a */", true)).isEqualTo("--\n/* 80000 a */");
+    }
 }
