@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.scratch;
 
 import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -13,7 +14,6 @@ import java.util.regex.Pattern;
  */
 final class DumpRules {
     private static final String SYSTEM = "[`\"]?(?:mysql|sys|performance_schema|information_schema)(?:[`\"\\s]|$)";
-    private static final Pattern VERSION_MARKS = Pattern.compile("/\\*M?!\\d*|\\*/");
     private static final Pattern USE = pattern("USE\\b\\s*(" + SYSTEM + ")?");
     private static final Pattern DATABASE =
             pattern("(?:CREATE|DROP|ALTER) (?:DATABASE|SCHEMA) (?:IF (?:NOT )?EXISTS )?(" + SYSTEM + ")?");
@@ -33,7 +33,10 @@ final class DumpRules {
     private static final Pattern OF_PREPARED = pattern("(?:EXECUTE|DEALLOCATE PREPARE) \\w+");
 
     private static final Pattern PREPARE = pattern("PREPARE \\w+ FROM (@\\w+)");
-    private static final Pattern CHARSET = pattern("SET .*(?:NAMES|CHARACTER.SET|CHARSET)");
+
+    /** Allows any text between the keywords, because {@link #plain} can leave comments and markers there. */
+    private static final Pattern CHARSET = pattern("SET .*(?:NAMES|CHARACTER.+SET|CHARSET)");
+
     private static final Pattern VIEW = pattern(
             "CREATE (?:OR REPLACE )?(?:ALGORITHM ?= ?\\w+ )?(?:DEFINER ?= ?\\S+ )?(?:SQL SECURITY \\w+ )?VIEW\\b");
     private static final Pattern OPERATOR_AS_DEFINER =
@@ -112,11 +115,18 @@ final class DumpRules {
                 : Optional.empty();
     }
 
+    /** Replaces the markers of executable comments with spaces, and collapses white space. */
     private static String plain(String head) {
-        return VERSION_MARKS
-                .matcher(head)
-                .replaceAll(" ")
-                .replaceAll("\\s+", " ")
-                .strip();
+        StringBuilder text = new StringBuilder(head.length());
+        int copied = 0;
+        SqlTokens tokens = new SqlTokens(head, true);
+        while (tokens.advanceWithComments() != SqlTokens.Kind.END) {
+            if (tokens.opensExecutableComment() || tokens.closesExecutableComment()) {
+                text.append(head, copied, tokens.begin()).append(' ');
+                copied = tokens.mark();
+            }
+        }
+        text.append(head, copied, head.length());
+        return text.toString().replaceAll("\\s+", " ").strip();
     }
 }

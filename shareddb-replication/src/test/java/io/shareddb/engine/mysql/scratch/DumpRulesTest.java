@@ -47,4 +47,15 @@ class DumpRulesTest {
     void whatConcernsTheServerIsPassedOver(String sql) {
         assertThat(DumpRules.passesOver(sql, false)).isTrue();
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/*!40101 SET NAMES gbk */",
+                "SET CHARACTER/**/SET gbk",
+                "SET @a = '\\', CHARACTER /*!40101 SET gbk */"
+            })
+    void charsetChangeIsNoticedInEverySqlMode(String sql) {
+        assertThat(DumpRules.mayChangeCharset(sql)).isTrue();
+    }
 }
