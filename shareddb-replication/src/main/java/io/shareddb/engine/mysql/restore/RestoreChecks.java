@@ -6,6 +6,7 @@ import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,8 +23,6 @@ import java.util.regex.Pattern;
  */
 public record RestoreChecks(List<String> obstacles, List<String> warnings) {
     private static final Pattern FOREIGN_KEY = Pattern.compile("(?m)^  CONSTRAINT (`.*`) FOREIGN KEY ");
-    private static final Pattern TEXTS_AND_COMMENTS =
-            Pattern.compile("(?s)'(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|/\\*.*?\\*/|(?:#|-- )[^\\n]*");
     private static final Pattern ROW_COLUMN = Pattern.compile(
             "(?iU)(?<![\\w.])(?<!FROM |INTO |JOIN |UPDATE |CALL )(?:NEW|OLD)\\.(?:`([^`]+)`|([\\w$]+))");
 
@@ -93,12 +92,29 @@ public record RestoreChecks(List<String> obstacles, List<String> warnings) {
         String columns =
                 plan.source().find(table).orElse(table).sql().toLowerCase(Locale.ROOT) + "`row_start``row_end`";
         ROW_COLUMN
-                .matcher(TEXTS_AND_COMMENTS.matcher(trigger.sql()).replaceAll(" "))
+                .matcher(withoutStringsAndComments(
+                        trigger.sql(), !trigger.settings().contains("NO_BACKSLASH_ESCAPES")))
                 .results()
                 .map(column -> Quoting.name(Objects.requireNonNullElse(column.group(1), column.group(2))))
                 .filter(column -> !columns.contains(column.toLowerCase(Locale.ROOT)))
                 .forEach(column -> obstacles.add(
                         "The " + trigger.label() + " cannot be created: its table has no column " + column + "."));
+    }
+
+    /** Replaces each string and each comment, executable or not, with a space. */
+    private static String withoutStringsAndComments(String sql, boolean backslashEscapes) {
+        StringBuilder code = new StringBuilder(sql.length());
+        int copied = 0;
+        SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
+        while (tokens.advanceWithComments() != SqlTokens.Kind.END) {
+            tokens.skipExecutableComment();
+            if (tokens.kind() == SqlTokens.Kind.COMMENT
+                    || (tokens.isQuoted() && tokens.kind() != SqlTokens.Kind.NAME)) {
+                code.append(sql, copied, tokens.begin()).append(' ');
+                copied = tokens.mark();
+            }
+        }
+        return code.append(sql, copied, sql.length()).toString();
     }
 
     private void checkTable(SchemaObject table, RestorePlan plan) {

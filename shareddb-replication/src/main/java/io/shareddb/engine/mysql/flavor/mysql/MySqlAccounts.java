@@ -4,6 +4,7 @@ import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.CopyWriter;
 import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.sql.SqlTokens;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotFrame.Statement.Kind;
 import java.util.ArrayList;
@@ -111,20 +112,13 @@ final class MySqlAccounts {
                 : createUser.substring(0, from) + createUser.substring(outsideOfQuotes(createUser, " REQUIRE ", from));
     }
 
+    /** Returns the offset of {@code words}, which start with one space, at or after {@code from}; -1 if absent. */
     private static int outsideOfQuotes(String sql, String words, int from) {
-        char quote = 0;
-        for (int i = from; i < sql.length(); i++) {
-            char c = sql.charAt(i);
-            if (quote != 0) {
-                if (c == '\\' && quote == '\'') {
-                    i++;
-                } else if (c == quote) {
-                    quote = 0; // a doubled one opens again at once
-                }
-            } else if (c == '\'' || c == '`') {
-                quote = c;
-            } else if (sql.startsWith(words, i)) {
-                return i;
+        SqlTokens tokens = new SqlTokens(sql, true, true);
+        while (tokens.advance() != SqlTokens.Kind.END) {
+            int space = tokens.begin() - 1;
+            if (space >= from && sql.startsWith(words, space)) {
+                return space;
             }
         }
         return -1;
