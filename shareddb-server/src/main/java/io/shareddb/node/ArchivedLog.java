@@ -1,10 +1,10 @@
 package io.shareddb.node;
 
 import io.shareddb.api.compat.LoggedTransactions;
+import io.shareddb.engine.mysql.history.TransactionSummary;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
-import io.shareddb.log.archive.TransactionSummary;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

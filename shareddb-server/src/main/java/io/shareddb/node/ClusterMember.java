@@ -36,6 +36,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.capture.CommitTimings;
+import io.shareddb.engine.mysql.history.LoggedStatements;
 import io.shareddb.engine.mysql.managed.MachineBoot;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.outcome.CommitOutcomes;
@@ -108,6 +109,7 @@ final class ClusterMember implements AutoCloseable {
     private final MemberDirectory directory;
     private final ReplicatedLog log;
     private final LogArchive archive;
+    private final LoggedStatements statements = new LoggedStatements();
     private final UncheckedDefinitions unchecked;
     private final NodeHistory nodeHistory;
     private final Optional<EngineReplication> side;
@@ -171,8 +173,9 @@ final class ClusterMember implements AutoCloseable {
         Leadership leadership = new Leadership(local, replacement, failed);
         DurableFiles.createDirectories(layout.archive());
         archive = opened.add("archive", new LogArchive(layout.archive(), ManagedEngine.families(), log, leadership));
+        archive.addObserver(statements);
         unchecked = new UncheckedDefinitions(store);
-        engine.ifPresent(process -> archive.onDefinition(unchecked::add));
+        engine.ifPresent(process -> statements.onDefinition(unchecked::add));
         side = engine.map(process ->
                 opened.add("engine side", new EngineReplication(config, process, id, log, archive, transport.loop())));
         poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, this::heard);
@@ -515,6 +518,10 @@ final class ClusterMember implements AutoCloseable {
 
     LogArchive archive() {
         return archive;
+    }
+
+    LoggedStatements statements() {
+        return statements;
     }
 
     NodeHistory nodeHistory() {

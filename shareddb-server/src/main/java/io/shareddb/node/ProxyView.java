@@ -57,7 +57,7 @@ final class ProxyView implements ClusterAccess, CommitGate {
     /** The node is a member from now on. */
     void joined(ClusterMember joined) {
         member = joined;
-        joined.archive().onDefinition(definition -> programs.defined(definition.sql()));
+        joined.statements().onDefinition(definition -> programs.defined(definition.sql()));
         joined.role().addListener(view -> {
             if (!view.writable()) {
                 programs.invalidate(); // the engine may get a copy before it leads again
@@ -210,7 +210,7 @@ final class ProxyView implements ClusterAccess, CommitGate {
             @Override
             public long accountsSeq() {
                 ClusterMember joined = member;
-                return joined == null ? 0 : joined.archive().accountsSeq();
+                return joined == null ? 0 : joined.statements().accountsSeq();
             }
 
             @Override

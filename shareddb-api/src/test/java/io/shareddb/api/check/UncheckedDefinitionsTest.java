@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.engine.mysql.check.DatabaseObject;
-import io.shareddb.log.archive.LoggedDefinition;
+import io.shareddb.engine.mysql.history.LoggedDefinition;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;

@@ -8,12 +8,12 @@ import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.RecoveryPlan;
 import io.shareddb.cluster.member.StateStore;
 import io.shareddb.cluster.role.PendingRebuild;
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.archive.StoppedHistory;
+import io.shareddb.log.position.PositionCodec;
 import io.shareddb.log.raft.StoppedLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ public final class Survivor implements AutoCloseable {
             StateStore store,
             Path logDirectory,
             Path archiveDirectory,
-            Collection<? extends MySqlFlavor> families)
+            Collection<? extends PositionCodec> families)
             throws IOException {
         Membership membership = LocalNode.lastMembership(store)
                 .orElseThrow(() -> new RecoveryException(

@@ -1,5 +1,8 @@
 package io.shareddb.log.archive;
 
+import io.shareddb.log.archive.encoding.FieldReader;
+import io.shareddb.log.archive.encoding.FieldWriter;
+
 /**
  * The state of the history between two entries of the log: everything that is needed to go on reading there.
  *

@@ -1,6 +1,8 @@
 package io.shareddb.log.archive;
 
 import io.shareddb.log.LogCorruptException;
+import io.shareddb.log.archive.encoding.FieldReader;
+import io.shareddb.log.archive.encoding.FieldWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,7 @@
 package io.shareddb.log.archive;
 
+import io.shareddb.log.archive.encoding.FieldReader;
+import io.shareddb.log.archive.encoding.FieldWriter;
 import java.nio.ByteBuffer;
 
 /**

@@ -1,5 +1,6 @@
 package io.shareddb.log.archive;
 
+import io.shareddb.log.archive.encoding.EventCompression;
 import java.nio.ByteBuffer;
 
 /**
@@ -21,7 +22,9 @@ public record Fragment(
     /** Less gains little, and would cost small commits time. */
     private static final int MIN_COMPRESSED_BYTES = 16 << 10;
 
-    /** @param events raw binlog events, in pieces cut anywhere; at most {@link #MAX_BYTES}; not to be moved or changed */
+    /**
+     * @param events raw binlog events, in pieces cut anywhere; at most {@link #MAX_BYTES}; not to be moved or changed
+     */
     public Fragment(boolean first, boolean last, String gtid, long timestampMillis, ByteBuffer events) {
         this(first, last, gtid, timestampMillis, events, events.remaining());
     }

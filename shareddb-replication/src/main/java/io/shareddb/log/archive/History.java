@@ -1,10 +1,12 @@
 package io.shareddb.log.archive;
 
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.LogEntry;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.Families;
 import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.InitialPosition;
+import io.shareddb.log.position.PositionCodec;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,7 @@ final class History {
     private long nextBatch;
     private long timestampMillis;
     private EnginePosition position;
-    private @Nullable MySqlFlavor family;
+    private @Nullable PositionCodec family;
     private @Nullable EpochHeader header;
     private @Nullable Gtid last;
     private @Nullable PartialTransaction unfinished;
@@ -93,7 +95,7 @@ final class History {
 
     private void open(EpochHeader opened) {
         boolean newer = opened.epoch() > epoch() || (opened.epoch() == epoch() && opened.opening() > opening);
-        MySqlFlavor opener = families.named(opened.family());
+        PositionCodec opener = families.named(opened.family());
         if (!newer || (header != null && !opened.base().equals(position.text()))) {
             return;
         }

@@ -1,14 +1,17 @@
 package io.shareddb.log.archive;
 
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.LogEntry;
 import io.shareddb.log.LogListener;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.archive.encoding.EventCompression;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.Families;
 import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.InitialPosition;
+import io.shareddb.log.position.PositionCodec;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,9 +23,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,10 +55,10 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     private long transactionsSinceCheckpoint;
     private long bytesSinceCheckpoint;
 
-    private final List<Consumer<LoggedDefinition>> definitionListeners = new CopyOnWriteArrayList<>();
+    private final List<CommitObserver> observers = new CopyOnWriteArrayList<>();
 
     private volatile Committed committed;
-    private volatile long accountsSeq;
+
     private volatile OpenEpoch openEpoch = OpenEpoch.NONE;
     private volatile boolean leading;
     private volatile boolean failed;
@@ -82,7 +83,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      */
     public LogArchive(
             Path directory,
-            Collection<? extends MySqlFlavor> families,
+            Collection<? extends PositionCodec> families,
             ReplicatedLog log,
             LeadershipListener listener) {
         EventCompression.load();
@@ -116,12 +117,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
             transactionsSinceCheckpoint++;
             bytesSinceCheckpoint += transaction.eventBytes();
             inEntry.add(transaction.gtid());
-            Fragment whole = transaction.whole();
-            ByteBuffer events = whole == null ? null : whole.events(); // decompresses
-            if (AccountStatements.mayBeIn(events)) {
-                accountsSeq = transaction.seq();
-            }
-            announceDefinition(transaction.seq(), events);
+            notifyObservers(transaction);
         });
         boolean opened = history.epoch() != epochBefore || history.opening() != openingBefore;
         publish(opened);
@@ -140,15 +136,11 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         }
     }
 
-    private void announceDefinition(long seq, @Nullable ByteBuffer whole) {
-        if (whole == null || definitionListeners.isEmpty()) {
-            return;
-        }
-        try {
-            LoggedDefinition.in(seq, whole)
-                    .ifPresent(definition -> definitionListeners.forEach(each -> each.accept(definition)));
-        } catch (RuntimeException e) { // the text is a client's, and must not stop the log
-            logger.warn("cannot examine a DDL statement: seq={}", seq, e);
+    private void notifyObservers(LoggedTransaction transaction) {
+        Fragment whole = transaction.whole();
+        ByteBuffer events = whole == null ? null : whole.events(); // decompresses
+        for (CommitObserver observer : observers) {
+            observer.committed(transaction.seq(), events == null ? null : events.duplicate());
         }
     }
 
@@ -248,7 +240,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
      *
      * @param family of this node's engine
      */
-    public EnginePosition knownPosition(MySqlFlavor family) {
+    public EnginePosition knownPosition(PositionCodec family) {
         Committed now = committed;
         if (now.epoch() != 0) {
             return family.position(now.position().text());
@@ -263,17 +255,9 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         return committed;
     }
 
-    /**
-     * The last transaction that may have changed accounts or their rights, since this archive was opened; 0 if none
-     * did. Whoever hears of a commit finds it here.
-     */
-    public long accountsSeq() {
-        return accountsSeq;
-    }
-
-    /** Calls {@code each} on the log's thread, before anybody hears of the commit. It must not block. */
-    public void onDefinition(Consumer<LoggedDefinition> each) {
-        definitionListeners.add(each);
+    /** Adds an observer. It receives every transaction only if it is added before the log starts. */
+    public void addObserver(CommitObserver observer) {
+        observers.add(observer);
     }
 
     /** The sequence number of {@code gtid} if it is one of the last 65,536 transactions, else 0. Does not block. */

@@ -1,6 +1,7 @@
 package io.shareddb.log.archive;
 
 import io.shareddb.log.LogCorruptException;
+import io.shareddb.log.archive.encoding.FieldReader;
 import java.nio.ByteBuffer;
 
 /**

@@ -1,12 +1,13 @@
 package io.shareddb.log.archive;
 
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.log.LogCursor;
 import io.shareddb.log.LogEntry;
 import io.shareddb.log.Position;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.Families;
 import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.PositionCodec;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -50,7 +51,7 @@ final class Lookup {
         if (end.epoch() == 0) { // no history yet: whatever the engine holds may become its base
             return new Resolution(1, !position.text().isEmpty(), false);
         }
-        MySqlFlavor family = families.named(end.family());
+        PositionCodec family = families.named(end.family());
         Optional<Checkpoint> start = index.last(
                 checkpoint -> checkpoint.lastGtid().isEmpty() || position.contains(family.gtid(checkpoint.lastGtid())),
                 log.state().firstIndex());

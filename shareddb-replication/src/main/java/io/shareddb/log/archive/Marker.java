@@ -1,6 +1,9 @@
 package io.shareddb.log.archive;
 
 import io.shareddb.log.LogCorruptException;
+import io.shareddb.log.archive.encoding.FieldReader;
+import io.shareddb.log.archive.encoding.FieldWriter;
+import io.shareddb.log.position.Families;
 import io.shareddb.log.position.Gtid;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;

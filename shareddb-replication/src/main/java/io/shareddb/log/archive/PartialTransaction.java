@@ -1,5 +1,6 @@
 package io.shareddb.log.archive;
 
+import io.shareddb.log.archive.encoding.FieldWriter;
 import io.shareddb.log.position.Gtid;
 import java.util.Arrays;
 

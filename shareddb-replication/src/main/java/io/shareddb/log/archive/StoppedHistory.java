@@ -1,8 +1,9 @@
 package io.shareddb.log.archive;
 
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.log.LogEntry;
 import io.shareddb.log.LogStart;
+import io.shareddb.log.position.Families;
+import io.shareddb.log.position.PositionCodec;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
@@ -23,7 +24,7 @@ public final class StoppedHistory implements Consumer<LogEntry> {
      * @param directory of its archive
      * @param start the newest marker of its log
      */
-    public StoppedHistory(Path directory, Collection<? extends MySqlFlavor> families, Optional<LogStart> start) {
+    public StoppedHistory(Path directory, Collection<? extends PositionCodec> families, Optional<LogStart> start) {
         Families known = new Families(families);
         this.history = start.map(marker -> Marker.read(marker.payload().duplicate(), known))
                 .orElseGet(() -> new History(known));

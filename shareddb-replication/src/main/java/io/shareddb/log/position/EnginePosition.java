@@ -1,13 +1,11 @@
 package io.shareddb.log.position;
 
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
-
 /**
  * What an engine holds of the history: a last GTID per domain (MariaDB) or a set of GTIDs (MySQL). Immutable value: two
  * of one history are equal if and only if they hold the same transactions.
  */
 public interface EnginePosition {
-    /** Text that {@link MySqlFlavor#position} reads back; empty before the first transaction. */
+    /** Text that {@link PositionCodec#position} reads back; empty before the first transaction. */
     String text();
 
     /** Whether an engine at this position has {@code gtid}, provided that both belong to one history. */

@@ -1,9 +1,9 @@
 package io.shareddb.log.archive;
 
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
 import io.shareddb.log.InMemoryReplicatedLog;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.FakeCodec;
 import io.shareddb.log.position.Gtid;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** An archive over a log in memory; all runs in the test's thread. */
-final class ArchiveFixture {
-    static final MariaDbFamily FAMILY = new MariaDbFamily();
+public final class ArchiveFixture {
+    static final FakeCodec FAMILY = new FakeCodec();
 
     final InMemoryReplicatedLog log;
-    final LogArchive archive;
+    public final LogArchive archive;
     final List<String> events = new ArrayList<>();
 
-    ArchiveFixture(Path directory) {
+    public ArchiveFixture(Path directory) {
         this(directory, new InMemoryReplicatedLog(Runnable::run));
     }
 
@@ -49,14 +49,15 @@ final class ArchiveFixture {
     }
 
     static EpochHeader header(long epoch, long opening, String base) {
-        return new EpochHeader(epoch, opening, 1000 + epoch, "mariadb", "n1", "11.4", base, bytes("format" + epoch));
+        return new EpochHeader(
+                epoch, opening, 1000 + epoch, FAMILY.name(), "n1", "11.4", base, bytes("format" + epoch));
     }
 
-    void open(long epoch, String base) {
+    public void open(long epoch, String base) {
         open(epoch, 1, base);
     }
 
-    void open(long epoch, long opening, String base) {
+    public void open(long epoch, long opening, String base) {
         log.receive(epoch, header(epoch, opening, base).encode());
     }
 
@@ -76,7 +77,7 @@ final class ArchiveFixture {
         return new Fragment(false, true, "", 0, bytes(events));
     }
 
-    void batch(long epoch, long number, Fragment... fragments) {
+    public void batch(long epoch, long number, Fragment... fragments) {
         batch(epoch, 1, number, fragments);
     }
 

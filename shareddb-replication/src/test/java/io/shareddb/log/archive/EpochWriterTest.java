@@ -58,7 +58,7 @@ class EpochWriterTest {
 
     private static CompletableFuture<Position> open(EpochWriter<String> writer, long term, EnginePosition base) {
         return writer.open(new EpochOpening(
-                        term, 1, "mariadb", new NodeId("n1"), "11.4", base, ArchiveFixture.bytes("format")))
+                        term, 1, "fake", new NodeId("n1"), "11.4", base, ArchiveFixture.bytes("format")))
                 .toCompletableFuture();
     }
 

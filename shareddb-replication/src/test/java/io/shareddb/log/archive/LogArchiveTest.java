@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.log.InMemoryReplicatedLog;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,8 +38,21 @@ class LogArchiveTest {
                 .containsExactly("1:0-1-1=events of 0-1-1", "2:0-1-2=events of 0-1-2", "3:0-1-3=events of 0-1-3");
         assertThat(node.history(3)).containsExactly("3:0-1-3=events of 0-1-3");
         assertThat(node.history(4)).isEmpty();
-        assertThat(node.archive.committed()).isEqualTo(new Committed(3, 3, "mariadb", position("0-1-3"), 5000, 3));
+        assertThat(node.archive.committed()).isEqualTo(new Committed(3, 3, "fake", position("0-1-3"), 5000, 3));
         assertThat(node.archive.formatOf(3)).isEqualTo(ArchiveFixture.bytes("format3"));
+    }
+
+    @Test
+    void observerReceivesEachTransactionBeforeItIsPublished() {
+        ArchiveFixture node = new ArchiveFixture(directory);
+        List<String> observed = new ArrayList<>();
+        node.archive.addObserver((seq, events) ->
+                observed.add(seq + " while at " + node.archive.committed().seq() + ": "
+                        + (events == null ? "fragmented" : StandardCharsets.UTF_8.decode(events))));
+        node.open(1, "");
+        node.batch(1, 1, whole("0-1-1"));
+        node.batch(1, 2, first("0-1-2", "a"), last("b"));
+        assertThat(observed).containsExactly("1 while at 0: events of 0-1-1", "2 while at 1: fragmented");
     }
 
     @Test
@@ -255,7 +269,7 @@ class LogArchiveTest {
                         .as("crash after %s, marker after %s", crashAfter, markAfter)
                         .containsExactly("1:0-1-1=events of 0-1-1", "2:0-1-2=large", "3:0-2-3=events of 0-2-3");
                 assertThat(again.archive.committed())
-                        .isEqualTo(new Committed(3, 2, "mariadb", position("0-2-3"), 5000, 6));
+                        .isEqualTo(new Committed(3, 2, "fake", position("0-2-3"), 5000, 6));
                 assertThat(again.archive.openEpoch().batches()).isEqualTo(1);
             }
         }

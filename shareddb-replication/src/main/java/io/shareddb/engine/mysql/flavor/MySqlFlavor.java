@@ -4,24 +4,15 @@ import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineState;
 import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+import io.shareddb.log.position.PositionCodec;
 
 /**
  * One kind of database engine. Stateless and thread-safe. All that differs between MariaDB and MySQL is behind this
  * interface and the ones it hands out; nothing outside the family's package knows which engine it talks to.
  */
-public interface MySqlFlavor {
-    /** {@code mariadb} or {@code mysql}; written into the log, so it never changes. */
-    String name();
-
+public interface MySqlFlavor extends PositionCodec {
     /** For people: {@code MariaDB} or {@code MySQL}. */
     String product();
-
-    /** Reads what {@link Gtid#text} wrote. */
-    Gtid gtid(String text);
-
-    /** Reads what {@link EnginePosition#text} wrote. */
-    EnginePosition position(String text);
 
     /**
      * Whether an engine that led in {@code epoch} holds, beyond {@code end}, what it wrote itself in that epoch and

@@ -1,4 +1,4 @@
-package io.shareddb.log.archive;
+package io.shareddb.log.archive.encoding;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
@@ -13,7 +13,7 @@ import java.util.Optional;
  * with them the work of encryption, checksums, network and disks on all nodes. Native code, so it is as fast at the
  * first transaction as later. Stateless.
  */
-final class EventCompression {
+public final class EventCompression {
     private static final int LEVEL = 1;
 
     private EventCompression() {}
@@ -23,7 +23,7 @@ final class EventCompression {
      *
      * @throws IllegalStateException if this machine does not let it, with what to do
      */
-    static void load() {
+    public static void load() {
         try {
             long unused = Zstd.compressBound(1);
         } catch (LinkageError e) {
@@ -36,7 +36,7 @@ final class EventCompression {
     }
 
     /** A compressed copy; empty if it would not be shorter. {@code events} stays as it is. */
-    static Optional<ByteBuffer> compress(ByteBuffer events) {
+    public static Optional<ByteBuffer> compress(ByteBuffer events) {
         int length = events.remaining();
         ByteBuffer source = onHeap(events);
         // From a pool: as much as the events again would be thrown away for each fragment.
@@ -66,7 +66,7 @@ final class EventCompression {
      *
      * @throws LogCorruptException if they are not {@code length} bytes
      */
-    static ByteBuffer decompress(ByteBuffer compressed, int length) {
+    public static ByteBuffer decompress(ByteBuffer compressed, int length) {
         byte[] target = new byte[length];
         ByteBuffer source = onHeap(compressed);
         try {

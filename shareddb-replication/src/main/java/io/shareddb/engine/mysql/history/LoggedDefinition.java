@@ -1,4 +1,4 @@
-package io.shareddb.log.archive;
+package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

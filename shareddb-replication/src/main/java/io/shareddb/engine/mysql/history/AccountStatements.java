@@ -1,4 +1,4 @@
-package io.shareddb.log.archive;
+package io.shareddb.engine.mysql.history;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

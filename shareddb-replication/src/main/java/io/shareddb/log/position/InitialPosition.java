@@ -1,10 +1,7 @@
-package io.shareddb.log.archive;
-
-import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
+package io.shareddb.log.position;
 
 /** The position before any epoch was opened: which family of engine will write is not known yet. */
-enum InitialPosition implements EnginePosition {
+public enum InitialPosition implements EnginePosition {
     POSITION;
 
     @Override

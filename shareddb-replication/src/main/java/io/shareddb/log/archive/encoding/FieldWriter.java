@@ -1,44 +1,44 @@
-package io.shareddb.log.archive;
+package io.shareddb.log.archive.encoding;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /** Writes what {@link FieldReader} reads; grows as needed. One thread. */
-final class FieldWriter {
+public final class FieldWriter {
     private ByteBuffer target;
 
-    FieldWriter(int expectedBytes) {
+    public FieldWriter(int expectedBytes) {
         target = ByteBuffer.allocate(expectedBytes);
     }
 
-    FieldWriter int1(int value) {
+    public FieldWriter int1(int value) {
         room(1).put((byte) value);
         return this;
     }
 
-    FieldWriter int4(int value) {
+    public FieldWriter int4(int value) {
         room(4).putInt(value);
         return this;
     }
 
-    FieldWriter int8(long value) {
+    public FieldWriter int8(long value) {
         room(8).putLong(value);
         return this;
     }
 
-    FieldWriter text(String value) {
+    public FieldWriter text(String value) {
         return bytes(StandardCharsets.UTF_8.encode(value));
     }
 
     /** {@code value} keeps its position and limit. */
-    FieldWriter bytes(ByteBuffer value) {
+    public FieldWriter bytes(ByteBuffer value) {
         int4(value.remaining());
         room(value.remaining()).put(value.duplicate());
         return this;
     }
 
     /** What was written; this writer is not used afterwards. */
-    ByteBuffer finish() {
+    public ByteBuffer finish() {
         return target.flip();
     }
 

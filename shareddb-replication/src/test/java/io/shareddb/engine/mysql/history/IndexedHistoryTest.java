@@ -1,17 +1,14 @@
-package io.shareddb.log.archive;
+package io.shareddb.engine.mysql.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.shareddb.engine.mysql.history.CommitMarker;
-import io.shareddb.engine.mysql.history.HistoryFilter;
-import io.shareddb.engine.mysql.history.HistoryIndex;
-import io.shareddb.engine.mysql.history.HistoryPage;
-import io.shareddb.engine.mysql.history.TransactionHistory;
 import io.shareddb.engine.mysql.outcome.CommitOutcomes;
 import io.shareddb.engine.mysql.outcome.TrackedTransaction;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.ArchiveFixture;
+import io.shareddb.log.archive.Fragment;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;

@@ -1,4 +1,4 @@
-package io.shareddb.log.archive;
+package io.shareddb.log.archive.encoding;
 
 import io.shareddb.log.LogCorruptException;
 import java.nio.ByteBuffer;
@@ -8,35 +8,35 @@ import java.nio.charset.StandardCharsets;
  * Reads the fields of an archive record: integers are big endian, {@code text} and {@code bytes} are an {@code int<4>}
  * length and so many bytes (UTF-8). Every length is checked before anything is allocated. One thread.
  */
-final class FieldReader {
+public final class FieldReader {
     private final ByteBuffer source;
 
     /** {@code source} keeps its own position and limit. */
-    FieldReader(ByteBuffer source) {
+    public FieldReader(ByteBuffer source) {
         this.source = source.duplicate();
     }
 
-    int int1() {
+    public int int1() {
         require(1);
         return source.get() & 0xff;
     }
 
-    int int4() {
+    public int int4() {
         require(4);
         return source.getInt();
     }
 
-    long int8() {
+    public long int8() {
         require(8);
         return source.getLong();
     }
 
-    String text() {
+    public String text() {
         return StandardCharsets.UTF_8.decode(bytes()).toString();
     }
 
     /** A read-only view of the bytes. */
-    ByteBuffer bytes() {
+    public ByteBuffer bytes() {
         int length = int4();
         require(length);
         ByteBuffer slice = source.slice(source.position(), length).asReadOnlyBuffer();
@@ -44,11 +44,11 @@ final class FieldReader {
         return slice;
     }
 
-    boolean atEnd() {
+    public boolean atEnd() {
         return !source.hasRemaining();
     }
 
-    void end() {
+    public void end() {
         if (!atEnd()) {
             throw new LogCorruptException("record has " + source.remaining() + " bytes after its end");
         }

@@ -1,4 +1,4 @@
-package io.shareddb.log.archive;
+package io.shareddb.engine.mysql.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +19,15 @@ class AccountStatementsTest {
             assertThat(AccountStatements.mayBeIn(transaction(comment + "DROP TABLE a")))
                     .isFalse();
         }
+    }
+
+    @Test
+    void observerKeepsTheLastChangeOfAccounts() {
+        LoggedStatements statements = new LoggedStatements();
+        statements.committed(1, transaction("GRANT ALL ON a.* TO b"));
+        statements.committed(2, transaction("DROP TABLE a"));
+        statements.committed(3, null);
+        assertThat(statements.accountsSeq()).isEqualTo(1);
     }
 
     /** Returns an empty first event and a query event. Only the types and lengths in the headers are set. */

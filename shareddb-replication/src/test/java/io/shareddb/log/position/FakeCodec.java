@@ -1,0 +1,46 @@
+package io.shareddb.log.position;
+
+/**
+ * A codec for tests. A transaction id is {@code origin-number}: the origin is any text, and the number counts the
+ * transactions of the history from 1. A position is the id of the last transaction.
+ */
+public class FakeCodec implements PositionCodec {
+    /** The id of the {@code number}th transaction. */
+    public record Id(String origin, long number) implements Gtid {
+        @Override
+        public String text() {
+            return origin + "-" + number;
+        }
+    }
+
+    private record Last(String text, long number) implements EnginePosition {
+        @Override
+        public boolean contains(Gtid gtid) {
+            return ((Id) gtid).number() <= number;
+        }
+
+        @Override
+        public EnginePosition plus(Gtid gtid) {
+            return new Last(gtid.text(), ((Id) gtid).number());
+        }
+    }
+
+    @Override
+    public String name() {
+        return "fake";
+    }
+
+    @Override
+    public Id gtid(String text) {
+        int separator = text.lastIndexOf('-');
+        if (separator < 0) {
+            throw new IllegalArgumentException("gtid: '" + text + "' (expected: origin-number)");
+        }
+        return new Id(text.substring(0, separator), Long.parseLong(text.substring(separator + 1)));
+    }
+
+    @Override
+    public EnginePosition position(String text) {
+        return new Last(text, text.isEmpty() ? -1 : gtid(text).number());
+    }
+}
