@@ -1,6 +1,5 @@
 package io.shareddb.engine;
 
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.snapshot.FileCopies;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
@@ -50,13 +49,13 @@ public interface EngineProcess extends AutoCloseable {
     long pid();
 
     /**
-     * How to reach it, from the moment its process is there, which is before it answers. Does not block.
+     * Returns the administration interface of the process that was started last. Does not block.
      *
-     * @throws EngineException if it was not started, or was stopped
+     * @throws EngineException if the process was not started, or was stopped
      */
-    EngineAccess access();
+    Engine administer();
 
-    MySqlFlavor family();
+    EngineFamily family();
 
     /**
      * Deletes the data directory, so that the next {@link #start} makes it anew; only while it does not run, and is

@@ -1,6 +1,5 @@
-/** What the rest of the code may know of a database engine. Start at {@link MySqlFlavor}. */
+/** What the rest of the code may know of a database engine. Start at {@link EngineFamily}. */
 @NullMarked
 package io.shareddb.engine;
 
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import org.jspecify.annotations.NullMarked;

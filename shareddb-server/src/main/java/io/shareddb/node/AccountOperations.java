@@ -7,13 +7,13 @@ import io.shareddb.cluster.peer.AccountQuery;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.cluster.peer.PasswordResult;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.log.NodeId;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
@@ -109,7 +109,7 @@ final class AccountOperations {
 
     /** The same if this node leads. */
     PasswordResult passwordHere(PasswordRequest request) {
-        EngineProcess running = member.engine()
+        MySqlProcess running = member.engine()
                 .filter(process -> member.role().view().writable())
                 .orElseThrow(() -> new OperationException(
                         "this node is not the leader, or does not accept writes now; try again"));

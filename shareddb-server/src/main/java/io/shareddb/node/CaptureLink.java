@@ -3,11 +3,12 @@ package io.shareddb.node;
 import io.netty.channel.EventLoopGroup;
 import io.shareddb.cluster.role.CaptureSession;
 import io.shareddb.cluster.role.Captures;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.mysql.capture.Capture;
 import io.shareddb.engine.mysql.capture.CaptureConfig;
 import io.shareddb.engine.mysql.capture.CommitTimings;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.Committed;
@@ -26,16 +27,16 @@ final class CaptureLink implements Captures {
     private static final long CONNECT_SECONDS = 5;
 
     private final NodeId own;
-    private final MySqlFlavor family;
+    private final MySqlProcess process;
     private final EventLoopGroup loops;
     private final ReplicatedLog log;
     private final LogArchive archive;
     private volatile @Nullable CommitTimings timings;
 
     /** @param loops of which one loop is used at a time, best the log's own */
-    CaptureLink(NodeId own, MySqlFlavor family, EventLoopGroup loops, ReplicatedLog log, LogArchive archive) {
+    CaptureLink(NodeId own, MySqlProcess process, EventLoopGroup loops, ReplicatedLog log, LogArchive archive) {
         this.own = own;
-        this.family = family;
+        this.process = process;
         this.loops = loops;
         this.log = log;
         this.archive = archive;
@@ -47,7 +48,9 @@ final class CaptureLink implements Captures {
     }
 
     @Override
-    public CaptureSession connect(long epoch, EngineAccess engine, Consumer<Throwable> lost) {
+    public CaptureSession connect(long epoch, Consumer<Throwable> lost) {
+        MySqlFlavor family = process.family();
+        EngineAccess engine = process.access();
         Committed committed = archive.committed();
         EnginePosition base = committed.epoch() == 0 // what it begins with was judged before it could lead
                 ? family.administer(engine).state().applied()

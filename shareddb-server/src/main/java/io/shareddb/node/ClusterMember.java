@@ -34,8 +34,8 @@ import io.shareddb.cluster.storage.ProbedDisk;
 import io.shareddb.cluster.storage.Storage;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.capture.CommitTimings;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.history.LoggedStatements;
 import io.shareddb.engine.mysql.managed.MachineBoot;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
@@ -152,7 +152,7 @@ final class ClusterMember implements AutoCloseable {
             HttpPeerClient peers,
             Optional<NodeTls> tls,
             SharedPort port,
-            Optional<EngineProcess> engine,
+            Optional<MySqlProcess> engine,
             Clients clients,
             Consumer<Throwable> failed,
             Cleanup opened)
@@ -271,7 +271,7 @@ final class ClusterMember implements AutoCloseable {
         if (logRuns && logLock.isLost()) {
             failed.accept(new IOException(layout.log() + " was deleted or replaced while the node was running"));
         }
-        engine().ifPresent(EngineProcess::killIfDataIsLost);
+        engine().ifPresent(MySqlProcess::killIfDataIsLost);
     }
 
     private static ScheduledExecutorService ownThread(String name) {
@@ -540,7 +540,7 @@ final class ClusterMember implements AutoCloseable {
     }
 
     /** Empty on a witness. */
-    Optional<EngineProcess> engine() {
+    Optional<MySqlProcess> engine() {
         return side.map(EngineReplication::engine);
     }
 
@@ -609,16 +609,15 @@ final class ClusterMember implements AutoCloseable {
                 }));
     }
 
-    private static Optional<SnapshotSource> source(EngineProcess running, CopyForm form) {
+    private static Optional<SnapshotSource> source(MySqlProcess running, CopyForm form) {
         return switch (form) {
-            case ROWS ->
-                Optional.of(running.family().administer(running.access()).snapshotSource());
+            case ROWS -> Optional.of(running.administer().snapshotSource());
             case FILES -> running.files().map(FileCopies::source);
         };
     }
 
     /** The engine, while it is whole and no promotion would have to wait for a copy of it. */
-    Optional<EngineProcess> copyableEngine() {
+    Optional<MySqlProcess> copyableEngine() {
         return engine().filter(running -> role.view().readable() && !takesOver());
     }
 

@@ -5,7 +5,6 @@ import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.FoundEngine;
 import io.shareddb.engine.PreviousOwner;
 import io.shareddb.engine.mysql.external.EngineOwner;
@@ -15,6 +14,7 @@ import io.shareddb.engine.mysql.external.ExternalEngineConfig;
 import io.shareddb.engine.mysql.external.OperatorFile;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbExternalDialect;
 import io.shareddb.engine.mysql.flavor.mysql.MySqlExternalDialect;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
@@ -148,7 +148,7 @@ final class EngineChoice {
      *
      * @param waits hears what it waits for
      */
-    EngineProcess of(Membership membership, LocalNode local, Consumer<String> waits)
+    MySqlProcess of(Membership membership, LocalNode local, Consumer<String> waits)
             throws IOException, InterruptedException {
         EngineOwner owner = new EngineOwner(
                 membership.clusterId(),

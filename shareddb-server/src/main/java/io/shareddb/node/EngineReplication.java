@@ -1,7 +1,7 @@
 package io.shareddb.node;
 
 import io.netty.channel.EventLoopGroup;
-import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
 import io.shareddb.log.archive.LogArchive;
@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A node's engine, and what connects it to the log: capture while it leads, relay while it follows. Thread-safe. */
 final class EngineReplication implements AutoCloseable {
-    private final EngineProcess engine;
+    private final MySqlProcess engine;
     private final EventLoopGroup loops;
     private final RelayLink relay;
     private final CaptureLink captures;
@@ -24,7 +24,7 @@ final class EngineReplication implements AutoCloseable {
      */
     EngineReplication(
             NodeConfig config,
-            EngineProcess engine,
+            MySqlProcess engine,
             NodeId own,
             ReplicatedLog log,
             LogArchive archive,
@@ -33,10 +33,10 @@ final class EngineReplication implements AutoCloseable {
         loops = EventLoops.start(1, config.nodeName() + "-relay");
         engine.knowCommitted(() -> archive.knownPosition(engine.family()));
         relay = new RelayLink(engine, config.engine().relayHost(), archive, loops);
-        captures = new CaptureLink(own, engine.family(), logLoop, log, archive);
+        captures = new CaptureLink(own, engine, logLoop, log, archive);
     }
 
-    EngineProcess engine() {
+    MySqlProcess engine() {
         return engine;
     }
 

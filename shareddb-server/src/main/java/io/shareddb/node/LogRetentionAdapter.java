@@ -2,7 +2,7 @@ package io.shareddb.node;
 
 import io.shareddb.cluster.storage.Storage;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.managed.EngineBinlogs;
 import io.shareddb.log.LogSegment;
 import io.shareddb.log.ReplicatedLog;
@@ -24,7 +24,7 @@ final class LogRetentionAdapter implements Storage.History, AutoCloseable {
 
     private final ReplicatedLog log;
     private final LogArchive archive;
-    private final Optional<EngineProcess> engine;
+    private final Optional<MySqlProcess> engine;
     private final ExecutorService trimmer;
     private final AtomicBoolean trimming = new AtomicBoolean();
     private volatile long trimmingSinceNanos;
@@ -34,7 +34,7 @@ final class LogRetentionAdapter implements Storage.History, AutoCloseable {
      *
      * @param engine empty if the node has none
      */
-    LogRetentionAdapter(String node, ReplicatedLog log, LogArchive archive, Optional<EngineProcess> engine) {
+    LogRetentionAdapter(String node, ReplicatedLog log, LogArchive archive, Optional<MySqlProcess> engine) {
         this.log = log;
         this.archive = archive;
         this.engine = engine;
@@ -66,14 +66,14 @@ final class LogRetentionAdapter implements Storage.History, AutoCloseable {
      */
     @Override
     public void trimEngine() {
-        Optional<EngineProcess> ours = engine.filter(EngineProcess::managed);
+        Optional<MySqlProcess> ours = engine.filter(MySqlProcess::managed);
         if (ours.isPresent() && trimming.compareAndSet(false, true)) {
             trimmingSinceNanos = System.nanoTime();
             trimmer.execute(() -> trim(ours.get()));
         }
     }
 
-    private void trim(EngineProcess ours) {
+    private void trim(MySqlProcess ours) {
         try {
             EngineBinlogs.trim(ours.access());
         } catch (EngineException e) {

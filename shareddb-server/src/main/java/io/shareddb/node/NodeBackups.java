@@ -9,8 +9,8 @@ import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.restore.RestoreFence;
 import io.shareddb.engine.mysql.restore.RestoreTarget;
@@ -56,7 +56,7 @@ record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) imp
     }
 
     @Override
-    public EngineProcess engine() {
+    public MySqlProcess engine() {
         return node.member().get().flatMap(ClusterMember::copyableEngine).orElseThrow(this::notReady);
     }
 
@@ -101,7 +101,7 @@ record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) imp
 
     @Override
     public RestoreTarget restoreTarget() {
-        EngineProcess engine = engine();
+        MySqlProcess engine = engine();
         return new RestoreTarget(
                 engine.access(),
                 engine.family().statements(),

@@ -4,9 +4,9 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.EngineSummary;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.role.RoleView;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.restore.RestoreFence;
 import io.shareddb.log.NodeId;
@@ -274,12 +274,12 @@ final class ProxyView implements ClusterAccess, CommitGate {
                         "", 0, Optional.empty(), family.sessions().greetingVersion(known), Optional.empty(), family)));
     }
 
-    private Optional<EngineProcess> running() {
+    private Optional<MySqlProcess> running() {
         ClusterMember joined = member;
-        return joined == null ? Optional.empty() : joined.engine().filter(EngineProcess::alive);
+        return joined == null ? Optional.empty() : joined.engine().filter(MySqlProcess::alive);
     }
 
-    private static Optional<EngineAccess> place(EngineProcess engine) {
+    private static Optional<EngineAccess> place(MySqlProcess engine) {
         try {
             return Optional.of(engine.access());
         } catch (EngineException e) { // it ended at this moment
@@ -287,7 +287,7 @@ final class ProxyView implements ClusterAccess, CommitGate {
         }
     }
 
-    private static String host(EngineProcess engine, EngineAccess access) {
+    private static String host(MySqlProcess engine, EngineAccess access) {
         return engine.managed() ? "127.0.0.1" : access.host();
     }
 
@@ -309,7 +309,7 @@ final class ProxyView implements ClusterAccess, CommitGate {
     }
 
     /** On a follower whose engine may not have applied the last change of accounts yet: what waits until it has. */
-    private Optional<String> awaitAccounts(EngineProcess engine) {
+    private Optional<String> awaitAccounts(MySqlProcess engine) {
         CommittedHistory history = history();
         return role().writable() || history.accountsSeq() <= history.appliedSeq()
                 ? Optional.empty()

@@ -1,10 +1,10 @@
 package io.shareddb.node;
 
 import io.netty.channel.EventLoopGroup;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.relay.AppliedWait;
 import io.shareddb.engine.mysql.relay.BinlogServer;
 import io.shareddb.engine.mysql.relay.RelayConfig;
@@ -30,7 +30,7 @@ final class RelayLink implements AppliedWait, AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
     private static final String ANY = "0.0.0.0";
 
-    private final EngineProcess engine;
+    private final MySqlProcess engine;
     private final Optional<String> configured;
     private final TransactionArchive archive;
     private final EventLoopGroup loops;
@@ -39,7 +39,7 @@ final class RelayLink implements AppliedWait, AutoCloseable {
     private String bound = ""; // guarded by this
 
     /** @param configured the address that the engine is told, if it is not the one that is found out */
-    RelayLink(EngineProcess engine, Optional<String> configured, TransactionArchive archive, EventLoopGroup loops) {
+    RelayLink(MySqlProcess engine, Optional<String> configured, TransactionArchive archive, EventLoopGroup loops) {
         this.engine = engine;
         this.configured = configured;
         this.archive = archive;
@@ -83,13 +83,13 @@ final class RelayLink implements AppliedWait, AutoCloseable {
 
     @Override
     public boolean await(EnginePosition position, Duration timeout) {
-        return engine.family().administer(engine.access()).awaitApplied(position, timeout);
+        return engine.administer().awaitApplied(position, timeout);
     }
 
     @Override
     public long prepareForDefinition(long known) {
         engine.beforeDefinition();
-        return engine.family().administer(engine.access()).prepareForDefinition(known);
+        return engine.administer().prepareForDefinition(known);
     }
 
     @Override

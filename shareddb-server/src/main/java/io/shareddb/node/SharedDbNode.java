@@ -32,9 +32,9 @@ import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.peer.RemoveRequest;
 import io.shareddb.cluster.peer.TransferRequest;
 import io.shareddb.cluster.peer.TransferResult;
-import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.FoundEngine;
 import io.shareddb.engine.mysql.admin.AccountReader;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.snapshot.CopyForm;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.Members;
@@ -445,7 +445,7 @@ public final class SharedDbNode implements AutoCloseable {
             Membership membership =
                     formation.form(reason -> waitsFor = examination.trouble().orElse(reason));
             examination.close();
-            Optional<EngineProcess> engine =
+            Optional<MySqlProcess> engine =
                     witness() ? Optional.empty() : Optional.of(choice.of(membership, local, what -> waitsFor = what));
             ClusterMember joined = new ClusterMember(
                     config,

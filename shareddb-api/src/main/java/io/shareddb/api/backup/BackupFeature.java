@@ -16,8 +16,8 @@ import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.management.OperationEndpoints;
 import io.shareddb.api.monitoring.ClusterMonitor;
 import io.shareddb.api.operation.RepeatedTask;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
@@ -97,7 +97,10 @@ public final class BackupFeature implements AutoCloseable {
         return endpoints;
     }
 
-    /** Read-only sessions on the state of a sequence number, time or backup. That has no accounts, so it is for administrators. */
+    /**
+     * Read-only sessions on the state of a sequence number, time or backup. That has no accounts, so it is for
+     * administrators.
+     */
     public SqlConnections at(String when) {
         return (caller, options) -> {
             if (!caller.scope().includes(Scope.ADMIN)) {

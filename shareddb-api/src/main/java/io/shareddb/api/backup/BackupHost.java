@@ -3,7 +3,7 @@ package io.shareddb.api.backup;
 import io.shareddb.api.data.SqlConnections;
 import io.shareddb.api.data.SqlSession;
 import io.shareddb.api.endpoint.Caller;
-import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.restore.RestoreFence;
 import io.shareddb.engine.mysql.restore.RestoreTarget;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
@@ -31,7 +31,7 @@ public interface BackupHost {
     boolean beganEmpty();
 
     /** Its engine, while that is whole and not about to lead: a promotion must not wait for a backup. */
-    EngineProcess engine();
+    MySqlProcess engine();
 
     /** A program of the series of its engine. */
     ScratchEngine.Program scratchProgram();

@@ -11,11 +11,11 @@ import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.dump.DumpException;
 import io.shareddb.engine.mysql.dump.DumpWriter;
 import io.shareddb.engine.mysql.dump.TableChecksum;
 import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.auth.Digests;
 import java.io.BufferedInputStream;
@@ -80,12 +80,12 @@ final class Backups {
     private Backup dump(Order order, Job job) throws IOException, InterruptedException {
         dumping.lockInterruptibly();
         try (NewFile file = new NewFile(order)) {
-            EngineProcess engine = host.engine();
+            MySqlProcess engine = host.engine();
             Workspace workspace = new Workspace(host.scratchDirectory(), phase -> {
                 var unused = host.engine(); // throws when this node comes to lead
                 job.report(phase, catalog.directory().directory());
             });
-            Engine administered = engine.family().administer(engine.access());
+            Engine administered = engine.administer();
             EnginePosition committed = host.archive().committed().position();
             while (!host.leads() && !holds(administered, committed)) {
                 workspace.report("Waiting for the engine to catch up");

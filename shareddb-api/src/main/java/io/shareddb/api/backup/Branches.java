@@ -2,7 +2,7 @@ package io.shareddb.api.backup;
 
 import io.shareddb.api.store.ClusterTables;
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

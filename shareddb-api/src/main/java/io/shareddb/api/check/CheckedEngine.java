@@ -1,6 +1,6 @@
 package io.shareddb.api.check;
 
-import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.mysql.relay.RelayGate;
 import io.shareddb.log.archive.TransactionArchive;
 import java.util.Set;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * @param restrictDonors takes the member ids of the only nodes that a reseed may copy from; none: any node
  */
 public record CheckedEngine(
-        EngineProcess process,
+        MySqlProcess process,
         TransactionArchive archive,
         RelayGate gate,
         Consumer<Set<String>> restrictDonors,

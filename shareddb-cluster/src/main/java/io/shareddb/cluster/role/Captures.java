@@ -1,6 +1,5 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.engine.EngineAccess;
 import java.util.function.Consumer;
 
 /** Connects the engine of a new leader to the log. */
@@ -15,5 +14,5 @@ public interface Captures {
      *     block
      * @throws io.shareddb.engine.EngineException if the engine does not say what it holds
      */
-    CaptureSession connect(long epoch, EngineAccess engine, Consumer<Throwable> lost);
+    CaptureSession connect(long epoch, Consumer<Throwable> lost);
 }

@@ -134,7 +134,7 @@ final class EngineRunner {
         run(
                 () -> {
                     boolean anew = process.start();
-                    Engine fresh = process.family().administer(process.access());
+                    Engine fresh = process.administer();
                     String incomplete = prepare(fresh);
                     return new Started(fresh, fresh.info(), anew, incomplete);
                 },
@@ -266,7 +266,7 @@ final class EngineRunner {
 
     private Engine startAgain() throws InterruptedException {
         process.start();
-        Engine fresh = process.family().administer(process.access());
+        Engine fresh = process.administer();
         fresh.prepare();
         info = Optional.of(fresh.info());
         return fresh;

@@ -4,7 +4,6 @@ import io.shareddb.cluster.role.AppliedSeq.Progress;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
-import io.shareddb.engine.mysql.history.TransactionSummary;
 import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
@@ -270,10 +269,10 @@ final class FollowerState {
         return !crashes.due(role.wake());
     }
 
-    private static String describe(TransactionArchive archive, long seq) {
+    private String describe(TransactionArchive archive, long seq) {
         try (TransactionCursor cursor = archive.read(seq)) {
             TransactionRecord next = cursor.next(Duration.ZERO);
-            return next == null ? "seq=" + seq : TransactionSummary.of(next);
+            return next == null ? "seq=" + seq : role.parts().engine().family().describe(next);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "seq=" + seq;

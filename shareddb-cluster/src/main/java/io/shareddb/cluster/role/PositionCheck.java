@@ -1,7 +1,7 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineState;
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.Committed;
 import io.shareddb.log.archive.Resolution;
@@ -42,7 +42,7 @@ final class PositionCheck {
      * @param leads this node leads, so nobody else opens an epoch meanwhile
      */
     Verdict judge(
-            MySqlFlavor family,
+            EngineFamily family,
             EngineState state,
             boolean madeAnew,
             @Nullable String verified,
@@ -90,7 +90,7 @@ final class PositionCheck {
      * What it holds beyond the history was written by this node's engine in the last epoch, or in the one before that
      * was opened to add it.
      */
-    private boolean goesOn(MySqlFlavor family, EngineState state, @Nullable String adding) {
+    private boolean goesOn(EngineFamily family, EngineState state, @Nullable String adding) {
         Committed end = archive.committed();
         boolean begun =
                 state.originated().filter(last -> last.text().equals(adding)).isPresent();

@@ -123,7 +123,7 @@ final class Promotion {
                     captureLost = cause;
                     wake.run();
                 };
-                capture = parts.captures().connect(term, parts.engine().access(), lost);
+                capture = parts.captures().connect(term, lost);
                 next = Step.OPEN_EPOCH;
             }
             case OPEN_EPOCH -> {

@@ -7,9 +7,9 @@ import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.role.ToyFamily;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
 import io.shareddb.engine.snapshot.FileCopies;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import io.shareddb.engine.snapshot.SnapshotLoader;
@@ -77,7 +77,7 @@ class ReseedTest {
             if (from.equals("dies")) {
                 throw new SnapshotFormatException("snapshot is cut off");
             }
-            return new MariaDbFamily().position("0-1-9");
+            return new ToyFamily().position("0-1-9");
         };
         AtomicInteger wiped = new AtomicInteger();
         EnginePosition position = reseed.load(
@@ -134,7 +134,7 @@ class ReseedTest {
             if (!from.equals(fits)) {
                 throw new EngineException("files are of another version");
             }
-            return new MariaDbFamily().position("0-1-9");
+            return new ToyFamily().position("0-1-9");
         }
 
         @Override
@@ -146,7 +146,7 @@ class ReseedTest {
         public Engine ready() {
             return new LoadingEngine((in, progress) -> {
                 done.add("rows from " + new String(in.readAllBytes(), StandardCharsets.UTF_8));
-                return new MariaDbFamily().position("0-1-9");
+                return new ToyFamily().position("0-1-9");
             });
         }
 

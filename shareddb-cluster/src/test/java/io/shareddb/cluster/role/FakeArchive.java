@@ -1,6 +1,5 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.Committed;
 import io.shareddb.log.archive.Resolution;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A history as a list of GTIDs; each was captured one second after the one before. */
 final class FakeArchive implements TransactionArchive {
-    private final MariaDbFamily family = new MariaDbFamily();
+    private final ToyFamily family = new ToyFamily();
     private final List<String> history = new ArrayList<>();
     private final NavigableMap<Long, CompletableFuture<Void>> waiting = new TreeMap<>();
     private long epoch;
@@ -59,7 +58,12 @@ final class FakeArchive implements TransactionArchive {
     public Committed committed() {
         String position = history.isEmpty() ? "" : history.get(history.size() - 1);
         return new Committed(
-                history.size(), epoch, "mariadb", family.position(position), history.size() * 1000L, history.size());
+                history.size(),
+                epoch,
+                family.name(),
+                family.position(position),
+                history.size() * 1000L,
+                history.size());
     }
 
     @Override
@@ -130,7 +134,7 @@ final class FakeArchive implements TransactionArchive {
 
         @Override
         public Gtid gtid() {
-            return new MariaDbFamily().gtid(text);
+            return new ToyFamily().gtid(text);
         }
 
         @Override

@@ -2,14 +2,13 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.Engine;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.IncompleteCopyException;
 import io.shareddb.engine.RelayAddress;
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
@@ -28,7 +27,7 @@ import java.util.function.Supplier;
  * something right before any of them, and make any of them fail.
  */
 final class FakeEngine implements EngineProcess, Engine, Captures {
-    private final MySqlFlavor family = new EngineInMemory(this);
+    private final EngineFamily family = new ToyFamily();
     private final FakeArchive archive;
     private final ManualThread thread;
 
@@ -162,15 +161,15 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
     }
 
     @Override
-    public EngineAccess access() {
-        return EngineInMemory.access(managed);
+    public Engine administer() {
+        return this;
     }
 
     @Override
     public void knowCommitted(Supplier<EnginePosition> known) {}
 
     @Override
-    public MySqlFlavor family() {
+    public EngineFamily family() {
         return family;
     }
 
@@ -340,7 +339,7 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
     // ---- capture
 
     @Override
-    public CaptureSession connect(long epoch, EngineAccess engine, java.util.function.Consumer<Throwable> lost) {
+    public CaptureSession connect(long epoch, java.util.function.Consumer<Throwable> lost) {
         called("connectCapture " + epoch);
         needsLife();
         capturing = true;

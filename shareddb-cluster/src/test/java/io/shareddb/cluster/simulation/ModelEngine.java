@@ -1,16 +1,15 @@
 package io.shareddb.cluster.simulation;
 
-import io.shareddb.cluster.role.EngineInMemory;
+import io.shareddb.cluster.role.ToyFamily;
 import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.Engine;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.IncompleteCopyException;
 import io.shareddb.engine.RelayAddress;
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.snapshot.FileCopies;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
@@ -41,8 +40,7 @@ import org.jspecify.annotations.Nullable;
  * operator's process. As MariaDB does it; what it is asked takes virtual time.
  */
 final class ModelEngine implements EngineProcess, Engine {
-    private static final long FOLLOWER = 1;
-    private static final long FIRST_EPOCH = 100;
+    private static final String FOLLOWER = "0-1";
     private static final int DEFINITION_EVERY = 5;
 
     /** Whoever has to connect first gives up after that. */
@@ -78,7 +76,7 @@ final class ModelEngine implements EngineProcess, Engine {
         record Lost() implements Result {}
     }
 
-    private final MySqlFlavor family = new EngineInMemory(this);
+    private final EngineFamily family = new ToyFamily();
     private final String name;
     private final ModelDisk disk = new ModelDisk();
     private final Random random;
@@ -92,7 +90,7 @@ final class ModelEngine implements EngineProcess, Engine {
     private boolean open;
     private boolean closing;
     private boolean syncsEach = true;
-    private long serverId = FOLLOWER;
+    private String origin = FOLLOWER;
     private Optional<String> followError = Optional.empty();
     private boolean hangs;
     private final Deque<Unread> unread = new ArrayDeque<>();
@@ -199,8 +197,7 @@ final class ModelEngine implements EngineProcess, Engine {
             told.accept(new Result.Refused());
             return;
         }
-        ModelTransaction transaction =
-                new ModelTransaction("0-" + serverId + "-" + disk.nextNumber(), List.copyOf(keys));
+        ModelTransaction transaction = new ModelTransaction(origin + "-" + disk.nextNumber(), List.copyOf(keys));
         if (kind.definitions() && transaction.number() % DEFINITION_EVERY == 0) {
             disk.defined(transaction);
         } else {
@@ -340,7 +337,7 @@ final class ModelEngine implements EngineProcess, Engine {
         following = false;
         open = false;
         syncsEach = true;
-        serverId = FOLLOWER;
+        origin = FOLLOWER;
         followError = Optional.empty();
         exited = new CompletableFuture<>();
         return anew;
@@ -385,12 +382,12 @@ final class ModelEngine implements EngineProcess, Engine {
     }
 
     @Override
-    public EngineAccess access() {
-        return EngineInMemory.access(true);
+    public Engine administer() {
+        return this;
     }
 
     @Override
-    public MySqlFlavor family() {
+    public EngineFamily family() {
         return family;
     }
 
@@ -416,7 +413,7 @@ final class ModelEngine implements EngineProcess, Engine {
     @Override
     public EngineInfo info() {
         answers();
-        return new EngineInfo("MariaDB", "11.4.5-MariaDB-log", 4711, 3306);
+        return new EngineInfo(family.product(), "1.0.0", 4711, 3306);
     }
 
     @Override
@@ -466,7 +463,7 @@ final class ModelEngine implements EngineProcess, Engine {
             throw new IllegalStateException(name + " follows while open for writes");
         }
         stopApplier();
-        serverId = FOLLOWER;
+        origin = FOLLOWER;
         String own = disk.lastLogged();
         boolean before = ModelTransaction.number(own) < ModelTransaction.number(from.text());
         if (!own.isEmpty() && !own.equals(from.text()) && !before) {
@@ -501,7 +498,7 @@ final class ModelEngine implements EngineProcess, Engine {
         if (following) {
             throw new IllegalStateException(name + " is prepared to lead while it follows");
         }
-        serverId = FIRST_EPOCH + epoch;
+        origin = ToyFamily.origin(epoch);
         syncsEach = true;
     }
 

@@ -1,6 +1,6 @@
 package io.shareddb.cluster.simulation;
 
-import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.EngineFamily;
 import io.shareddb.engine.snapshot.FileCopies;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.engine.snapshot.SnapshotSource;
@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Files of another engine: received beside what this one holds, which stays until they take its place. */
 final class ModelFiles implements FileCopies {
-    private final MySqlFlavor family;
+    private final EngineFamily family;
     private final Consumer<ModelCopy> replace;
     private @Nullable ModelCopy received;
 
     /** @param replace puts a copy in the place of what the engine holds; takes time, in which the operator may end */
-    ModelFiles(MySqlFlavor family, Consumer<ModelCopy> replace) {
+    ModelFiles(EngineFamily family, Consumer<ModelCopy> replace) {
         this.family = family;
         this.replace = replace;
     }

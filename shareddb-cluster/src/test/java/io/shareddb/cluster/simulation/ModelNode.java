@@ -21,12 +21,12 @@ import io.shareddb.cluster.role.RoleSettings;
 import io.shareddb.cluster.role.RoleStatus;
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.cluster.role.StaleReadPolicy;
+import io.shareddb.cluster.role.ToyFamily;
 import io.shareddb.cluster.storage.NodeDisk;
 import io.shareddb.cluster.storage.Storage;
 import io.shareddb.cluster.storage.StorageLimits;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.RelayAddress;
-import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
 import io.shareddb.engine.snapshot.CopyForm;
 import io.shareddb.log.LogSegment;
 import io.shareddb.log.LogState;
@@ -357,8 +357,7 @@ final class ModelNode {
                     .withSegmentBytes(shape.segmentBytes())
                     .withMarkerEvery(shape.markerEvery());
             log = new RaftReplicatedLog(settings, disk, transport, Runnable::run, world.random());
-            archive = new LogArchive(
-                    world.directory().resolve(own.id().value()), List.of(new MariaDbFamily()), log, this);
+            archive = new LogArchive(world.directory().resolve(own.id().value()), List.of(new ToyFamily()), log, this);
             directory = new MemberDirectory(formation, own, store);
             poller = new PeerStatusPoller(own.id(), directory, Set::of, peers, world.time()::nanos, this::heard);
             keeper = new MembershipManager(
@@ -382,7 +381,7 @@ final class ModelNode {
                     log,
                     this::startLog,
                     archive,
-                    (epoch, access, lost) -> connect(epoch, lost),
+                    this::connect,
                     () -> new RelayAddress("127.0.0.1", 3399, new Credentials("relay", "secret")),
                     new Reseed(poller::statuses, () -> archive.firstSeq() - 1, this::copy),
                     store,

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * What a transaction of a model engine is: unique inserts.
  *
- * @param gtid as MariaDB writes it
+ * @param gtid an id of {@link io.shareddb.cluster.role.ToyFamily}
  * @param keys the rows that it inserts, in order
  */
 record ModelTransaction(String gtid, List<String> keys) {

@@ -10,6 +10,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.cluster.role.Clients;
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.proxy.config.ProxyConfig;
@@ -243,7 +244,10 @@ public final class MySqlProxy implements AutoCloseable {
         return new Clients() {
             @Override
             public void beforeWrites(EngineProcess engine) {
-                context.cluster().restoreFence().ifPresent(fence -> fence.inspect(engine.access()));
+                context.cluster()
+                        .restoreFence()
+                        .ifPresent(
+                                fence -> fence.inspect(MySqlProcess.of(engine).access()));
             }
 
             @Override

@@ -2,8 +2,8 @@ package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.ContentDigest.Part;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.protocol.auth.Digests;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.admin;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql.admin;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.util.ArrayDeque;

@@ -1,10 +1,10 @@
 package io.shareddb.engine.mysql.admin;
 
 import io.shareddb.engine.Engine;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
 import io.shareddb.engine.mysql.sql.RefusalTable;
 import io.shareddb.engine.snapshot.SnapshotLoader;

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.admin;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.snapshot.ProgressMeter;
 import io.shareddb.engine.snapshot.SnapshotFormatException;
 import io.shareddb.engine.snapshot.SnapshotFrame;

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.capture;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.log.archive.EpochWriter;
 import java.net.SocketAddress;

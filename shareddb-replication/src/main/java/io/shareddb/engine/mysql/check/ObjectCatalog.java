@@ -1,11 +1,11 @@
 package io.shareddb.engine.mysql.check;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.protocol.auth.Digests;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql.dump;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,8 +1,6 @@
 package io.shareddb.engine.mysql.dump;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.CopyTarget;
 import io.shareddb.engine.mysql.admin.EventStates;
@@ -12,6 +10,8 @@ import io.shareddb.engine.mysql.admin.TableCopy;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
@@ -61,10 +61,9 @@ public final class DumpWriter implements CopyTarget {
     }
 
     /** Blocks; {@code percent} hears an estimate from 0 to 100. */
-    public static Result dump(
-            EngineProcess engine, Destination destination, Workspace workspace, DoubleConsumer percent)
+    public static Result dump(MySqlProcess engine, Destination destination, Workspace workspace, DoubleConsumer percent)
             throws IOException {
-        if (!(engine.family().administer(engine.access()).snapshotSource() instanceof SqlSnapshotSource source)) {
+        if (!(engine.administer().snapshotSource() instanceof SqlSnapshotSource source)) {
             throw new EngineException(engine.family().product() + " cannot be read as SQL");
         }
         DumpWriter writer = new DumpWriter(engine.access(), destination, workspace, percent);

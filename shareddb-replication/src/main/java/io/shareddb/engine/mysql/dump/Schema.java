@@ -8,6 +8,7 @@ import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.admin.ShownDefinition;
 import io.shareddb.engine.mysql.admin.TableCopy;
 import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.snapshot.TableSize;
 import java.math.BigInteger;
@@ -205,7 +206,7 @@ public final class Schema {
         try {
             session.rows("SHOW COLUMNS FROM " + view.quoted());
         } catch (EngineException e) {
-            if (INVALID_VIEW.contains(e.errorCode())) {
+            if (INVALID_VIEW.contains(EngineErrors.code(e))) {
                 String standIn = "CREATE SQL SECURITY INVOKER VIEW " + view.quoted() + " AS SELECT 1 AS "
                         + SchemaObject.INVALID_VIEW;
                 return new SchemaObject(Kind.VIEW, view.database(), view.name(), view.name(), SETTINGS, standIn);

@@ -2,11 +2,9 @@ package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.ContentDigest;
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineContent;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.FoundEngine;
 import io.shareddb.engine.PreviousOwner;
 import io.shareddb.engine.mysql.admin.AdminSession;
@@ -16,7 +14,9 @@ import io.shareddb.engine.mysql.admin.LoadMarker;
 import io.shareddb.engine.mysql.admin.OperatorGuard;
 import io.shareddb.engine.mysql.admin.Sessions;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.log.position.EnginePosition;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * sessions and releases the commits that wait for an acknowledgement. If such a commit is not in the history, the
  * position check finds it and the node is reseeded.
  */
-public final class ExternalEngine implements EngineProcess {
+public final class ExternalEngine implements MySqlProcess {
     private static final Logger log = LoggerFactory.getLogger(ExternalEngine.class);
     private static final int ANSWER_MILLIS = 60_000;
     private static final int LOCK_SECONDS = 5;

@@ -1,10 +1,10 @@
 package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.Base64;

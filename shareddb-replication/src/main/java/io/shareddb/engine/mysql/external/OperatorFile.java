@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql.external;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.log.io.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.flavor;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.log.position.EnginePosition;

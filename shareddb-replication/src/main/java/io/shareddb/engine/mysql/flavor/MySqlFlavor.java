@@ -1,26 +1,19 @@
 package io.shareddb.engine.mysql.flavor;
 
 import io.shareddb.engine.Engine;
-import io.shareddb.engine.EngineAccess;
-import io.shareddb.engine.EngineState;
-import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.PositionCodec;
+import io.shareddb.engine.EngineFamily;
+import io.shareddb.engine.mysql.history.TransactionSummary;
+import io.shareddb.log.archive.TransactionRecord;
 
 /**
  * One kind of database engine. Stateless and thread-safe. All that differs between MariaDB and MySQL is behind this
  * interface and the ones it hands out; nothing outside the family's package knows which engine it talks to.
  */
-public interface MySqlFlavor extends PositionCodec {
-    /** For people: {@code MariaDB} or {@code MySQL}. */
-    String product();
-
-    /**
-     * Whether an engine that led in {@code epoch} holds, beyond {@code end}, what it wrote itself in that epoch and
-     * nothing else, as far as its state can tell. Its binlog tells the rest.
-     *
-     * @param end where the history ends, in that epoch
-     */
-    boolean continues(EngineState state, EnginePosition end, long epoch);
+public interface MySqlFlavor extends EngineFamily {
+    @Override
+    default String describe(TransactionRecord transaction) {
+        return TransactionSummary.of(transaction);
+    }
 
     /** How the leader's operator reads this engine's transactions. */
     CaptureDialect capture();

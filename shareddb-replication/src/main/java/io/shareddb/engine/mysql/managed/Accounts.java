@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.managed;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.snapshot.FileCopies;
 import io.shareddb.engine.snapshot.FilesHeader;

@@ -2,12 +2,12 @@ package io.shareddb.engine.mysql.managed;
 
 import io.shareddb.engine.BrokenEngineException;
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.admin.OperatorGuard;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
 import io.shareddb.engine.snapshot.FileCopies;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.io.FileIdentity;
@@ -55,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * stopping and wiping exclude each other; {@link #kill} does not wait for a start and so ends one that hangs, and
  * nobody who only asks waits for anything.
  */
-public final class ManagedEngine implements EngineProcess {
+public final class ManagedEngine implements MySqlProcess {
     private static final Logger log = LoggerFactory.getLogger(ManagedEngine.class);
     private static final Duration KILL_LIMIT = Duration.ofSeconds(20);
     private static final int POLL_MILLIS = 10;

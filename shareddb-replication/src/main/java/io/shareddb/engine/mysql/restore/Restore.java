@@ -1,12 +1,12 @@
 package io.shareddb.engine.mysql.restore;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.scratch.DumpLoader;
 import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import java.io.IOException;
@@ -101,7 +101,9 @@ public final class Restore {
         return owned.hasUnknownState() ? owned.withState(false) : owned;
     }
 
-    /** Dumps mostly name {@code root@localhost}; creating that account would shadow {@code root@%} for local clients. */
+    /**
+     * Dumps mostly name {@code root@localhost}; creating that account would shadow {@code root@%} for local clients.
+     */
     private Account substitute(Account missing) {
         return missing.equals(DumpLoader.defaultDefiner()) ? target.owner() : new Account(missing.user(), "%");
     }

@@ -1,9 +1,11 @@
 package io.shareddb.engine.mysql.restore;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 
-/** Tells the leader's proxy when to refuse clients' writes: while the definitions are between two states. Thread-safe. */
+/**
+ * Tells the leader's proxy when to refuse clients' writes: while the definitions are between two states. Thread-safe.
+ */
 public final class RestoreFence {
     private volatile boolean applying;
     private volatile boolean unfinished;

@@ -1,11 +1,12 @@
 package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.Engine;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Sessions;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.client.EngineErrors;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -52,7 +53,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
         try (AdminSession direct = AdminSession.open(engine.administration(), Engine.SILENCE_OF_LEADER)) {
             return Long.parseLong(direct.value("SELECT COUNT(*) FROM " + TABLE));
         } catch (EngineException e) {
-            if (MISSING.contains(e.errorCode())) {
+            if (MISSING.contains(EngineErrors.code(e))) {
                 return -1;
             }
             throw e;
@@ -109,8 +110,8 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
                 if (isTransient(e)) {
                     throw e;
                 }
-                log.warn("skipping a restore step: repeated={} error={}", repeated, e.errorCode());
-                if (!repeated || !ALREADY_DONE.contains(e.errorCode())) {
+                log.warn("skipping a restore step: repeated={} error={}", repeated, EngineErrors.code(e));
+                if (!repeated || !ALREADY_DONE.contains(EngineErrors.code(e))) {
                     failures.add(String.valueOf(e.getMessage()));
                     // A staged table may be the only copy now, so no leader may drop it.
                     session.execute("DELETE FROM " + TABLE + " WHERE LOCATE('" + Staging.DROP + "', statement) = 1");
@@ -124,12 +125,14 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
         return failures;
     }
 
-    /** Nobody can write until the steps are done, so an idle reader must not hold one up. Engines do not tell who does. */
+    /**
+     * Nobody can write until the steps are done, so an idle reader must not hold one up. Engines do not tell who does.
+     */
     private void insist(RestoreStep step) throws IOException {
         try {
             step.execute(session);
         } catch (EngineException e) {
-            if (e.errorCode() != LOCK_WAIT_TIMEOUT) {
+            if (EngineErrors.code(e) != LOCK_WAIT_TIMEOUT) {
                 throw e;
             }
             log.warn("a client is blocking a restore; closing all client connections to the engine");
@@ -141,7 +144,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
     }
 
     private static boolean isTransient(EngineException e) {
-        return TRANSIENT.contains(e.errorCode())
+        return TRANSIENT.contains(EngineErrors.code(e))
                 || (e.getCause() instanceof SQLException refusal
                         && String.valueOf(refusal.getSQLState()).startsWith("08"));
     }

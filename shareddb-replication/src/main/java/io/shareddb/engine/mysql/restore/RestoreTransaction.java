@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.Workspace;
 import io.shareddb.engine.mysql.restore.RestoreException.Outcome;
@@ -105,7 +106,7 @@ final class RestoreTransaction {
                                 "LOCK TABLES, which waits for open transactions");
                 return;
             } catch (EngineException e) {
-                if (e.errorCode() != RestoreJournal.LOCK_WAIT_TIMEOUT || attempt == ATTEMPTS) {
+                if (EngineErrors.code(e) != RestoreJournal.LOCK_WAIT_TIMEOUT || attempt == ATTEMPTS) {
                     throw e;
                 }
             }

@@ -1,16 +1,17 @@
 package io.shareddb.engine.mysql.scratch;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.dump.Account;
 import io.shareddb.engine.mysql.dump.DumpException;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
 import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.packet.OkPacket;
@@ -106,7 +107,7 @@ public final class DumpLoader {
                     }
                 } catch (EngineException e) {
                     if (!(trusted || script.isOwnDump())
-                            || e.errorCode() != UNKNOWN_COLUMN
+                            || EngineErrors.code(e) != UNKNOWN_COLUMN
                             || !statement.head(HEAD_BYTES).matches("(?is)CREATE.* TRIGGER .*")) {
                         throw failure(e, script.line());
                     }
@@ -157,7 +158,7 @@ public final class DumpLoader {
         try {
             engine.execute("GRANT /*M!100502 SET USER */ /*!80200 SET_ANY_DEFINER */" + to);
         } catch (EngineException e) {
-            if (e.errorCode() != SYNTAX) {
+            if (EngineErrors.code(e) != SYNTAX) {
                 throw e;
             }
             engine.execute("GRANT SET_USER_ID" + to); // its name before MySQL 8.2
@@ -222,18 +223,18 @@ public final class DumpLoader {
         try {
             return connection.execute(statement.read(0), statement.size(), "a statement of the dump");
         } catch (EngineException e) {
-            if (e.errorCode() == NO_DATABASE && !database.isEmpty()) {
+            if (EngineErrors.code(e) == NO_DATABASE && !database.isEmpty()) {
                 connection.execute(cluster.map(context -> context.createDatabase(database))
                         .orElse("CREATE DATABASE IF NOT EXISTS " + Quoting.name(database)));
                 connection.execute("USE " + Quoting.name(database));
                 return execute(connection, statement, "");
             }
-            boolean missing = e.errorCode() == UNKNOWN_TABLE || e.errorCode() == UNKNOWN_DATABASE;
+            boolean missing = EngineErrors.code(e) == UNKNOWN_TABLE || EngineErrors.code(e) == UNKNOWN_DATABASE;
             List<TableName> tables = missing && cluster.isPresent() && DumpRules.createsView(statement.head(HEAD_BYTES))
                     ? cluster.get().tablesNamedIn(String.valueOf(e.getMessage()))
                     : List.of();
             if (tables.isEmpty()) {
-                String existing = cluster.filter(context -> e.errorCode() == UNKNOWN_DATABASE)
+                String existing = cluster.filter(context -> EngineErrors.code(e) == UNKNOWN_DATABASE)
                         .flatMap(context -> context.databaseNamedIn(String.valueOf(e.getMessage())))
                         .orElseThrow(() -> e);
                 connection.execute(cluster.orElseThrow().createDatabase(existing));
@@ -260,14 +261,14 @@ public final class DumpLoader {
         try {
             engine.execute(sql);
         } catch (EngineException e) {
-            if (e.errorCode() != TABLE_EXISTS && e.errorCode() != UNKNOWN_DATABASE) {
+            if (EngineErrors.code(e) != TABLE_EXISTS && EngineErrors.code(e) != UNKNOWN_DATABASE) {
                 throw e;
             }
         }
     }
 
     private static IOException failure(EngineException refusal, long line) {
-        int code = refusal.errorCode();
+        int code = EngineErrors.code(refusal);
         String message = "line " + line + ": error " + code + ": "
                 + Objects.requireNonNullElse(refusal.getCause(), refusal).getMessage()
                 + (code == NO_DATABASE ? "; name a database when you upload the dump" : "");

@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.scratch;
 
-import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -1,7 +1,6 @@
 package io.shareddb.engine.mysql.scratch;
 
 import io.shareddb.engine.Credentials;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Quoting;
@@ -13,6 +12,7 @@ import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.TableChecksum;
 import io.shareddb.engine.mysql.dump.Workspace;
 import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import io.shareddb.engine.mysql.managed.LeftoverProcess;

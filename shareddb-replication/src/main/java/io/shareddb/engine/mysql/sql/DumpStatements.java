@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.sql;
 
-import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.sql.SqlTokens.Kind;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.sql;
 
-import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.sql.RefusalTable.Variable;
 import io.shareddb.engine.mysql.sql.SqlTokens.Kind;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mysql.cj.jdbc.exceptions.CommunicationsException;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.mysql.EngineUnderTest;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.junit.TestCluster;
 import io.shareddb.junit.TestNode;
 import io.shareddb.junit.internal.Poll;

@@ -2,9 +2,9 @@ package io.shareddb.proxy.mysql.accounts;
 
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.engine.mysql.flavor.AccountDialect;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.protocol.auth.Credential;
 import io.shareddb.protocol.auth.LoginSecret;
@@ -42,9 +42,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The accounts of the engine may log in. This node's engine is asked for each login, so that what was granted, changed
- * or taken away counts at once; while it does not answer, another node is asked. Passwords are checked here against what
- * the engine stores; all else (locks, expiry, limits, rights) the engine judges itself when the session's connection
- * logs in on it as that account.
+ * or taken away counts at once; while it does not answer, another node is asked. Passwords are checked here against
+ * what the engine stores; all else (locks, expiry, limits, rights) the engine judges itself when the session's
+ * connection logs in on it as that account.
  *
  * <p>Thread-safe. Asks on threads of its own.
  */
@@ -162,8 +162,8 @@ public final class EngineAccounts implements Accounts, AutoCloseable {
     }
 
     /**
-     * Asks this node's engine. If that fails or takes long, for the engine may hang or be about to start, another node is
-     * asked as well; the first answer counts.
+     * Asks this node's engine. If that fails or takes long, for the engine may hang or be about to start, another node
+     * is asked as well; the first answer counts.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // what becomes of both goes into the answer
     private CompletableFuture<List<AccountReader.Account>> ask(String user) {

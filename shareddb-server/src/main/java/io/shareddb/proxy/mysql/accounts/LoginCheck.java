@@ -2,8 +2,8 @@ package io.shareddb.proxy.mysql.accounts;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.cluster.peer.NodeStatus;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.mysql.admin.AccountReader;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.auth;
 
 import io.netty.util.NetUtil;
-import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.protocol.auth.Credential;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;

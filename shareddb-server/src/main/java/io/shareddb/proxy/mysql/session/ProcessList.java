@@ -1,6 +1,6 @@
 package io.shareddb.proxy.mysql.session;
 
-import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;

@@ -1,9 +1,9 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.util.List;
 
 /** What an engine holds besides its own: names, and what shows that one of them was changed. */

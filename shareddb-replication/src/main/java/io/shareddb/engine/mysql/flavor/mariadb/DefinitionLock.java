@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,7 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.engine.DivergedException;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.RelayAddress;
@@ -14,6 +13,7 @@ import io.shareddb.engine.mysql.admin.RowReaders;
 import io.shareddb.engine.mysql.admin.Sessions;
 import io.shareddb.engine.mysql.admin.SqlEngine;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;

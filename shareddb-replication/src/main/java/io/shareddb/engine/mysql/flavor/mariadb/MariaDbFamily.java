@@ -1,13 +1,13 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.engine.Engine;
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.mysql.admin.ActivityReader;
 import io.shareddb.engine.mysql.flavor.AccountDialect;
 import io.shareddb.engine.mysql.flavor.ActivityDialect;
 import io.shareddb.engine.mysql.flavor.CaptureDialect;
 import io.shareddb.engine.mysql.flavor.DefinitionDialect;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.FileStage;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.RelayDialect;

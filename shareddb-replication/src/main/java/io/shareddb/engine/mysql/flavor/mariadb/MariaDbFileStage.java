@@ -1,8 +1,8 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.FileStage;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.log.io.FolderCopy;

@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Columns;
@@ -13,6 +12,8 @@ import io.shareddb.engine.mysql.admin.SqlSnapshotSource;
 import io.shareddb.engine.mysql.admin.TableCopy;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.client.EngineErrors;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotFrame.Statement.Kind;
 import io.shareddb.engine.snapshot.TableSize;
@@ -127,7 +128,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
             try {
                 return tryOnce(following);
             } catch (EngineException e) {
-                if (SCHEMA_MOVED.contains(e.errorCode())) {
+                if (SCHEMA_MOVED.contains(EngineErrors.code(e))) {
                     throw new SchemaMovedException(String.valueOf(e.getMessage()));
                 }
                 throw e;

@@ -1,11 +1,11 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Content;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.admin.TableName;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.FileStage;
 import io.shareddb.engine.snapshot.SnapshotProgress;
 import io.shareddb.log.io.FolderCopy;

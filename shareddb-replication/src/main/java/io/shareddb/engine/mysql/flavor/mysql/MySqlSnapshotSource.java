@@ -1,6 +1,5 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
-import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.ApplierLock;
@@ -15,6 +14,7 @@ import io.shareddb.engine.mysql.admin.SqlSnapshotSource;
 import io.shareddb.engine.mysql.admin.TableCopy;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotFrame.Statement.Kind;
 import io.shareddb.engine.snapshot.TableSize;

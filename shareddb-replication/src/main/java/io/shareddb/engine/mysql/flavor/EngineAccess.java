@@ -1,5 +1,6 @@
-package io.shareddb.engine;
+package io.shareddb.engine.mysql.flavor;
 
+import io.shareddb.engine.Credentials;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;

@@ -1,0 +1,23 @@
+package io.shareddb.engine;
+
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.position.EnginePosition;
+import io.shareddb.log.position.PositionCodec;
+
+/** A kind of database engine, as the cluster sees it. Stateless and thread-safe. */
+public interface EngineFamily extends PositionCodec {
+    /** Returns the name for messages, for example {@code MariaDB}. */
+    String product();
+
+    /**
+     * Returns whether everything that an engine holds beyond {@code end} was written by that engine as the leader of
+     * {@code epoch}, as far as its state shows. The cluster then tries to append those transactions to the log. A
+     * family that cannot capture them later returns false, and the engine is reseeded.
+     *
+     * @param end the end of the committed history, which lies in {@code epoch}
+     */
+    boolean continues(EngineState state, EnginePosition end, long epoch);
+
+    /** Describes a transaction in one line for messages, without any user data. May read the log's files. */
+    String describe(TransactionRecord transaction);
+}

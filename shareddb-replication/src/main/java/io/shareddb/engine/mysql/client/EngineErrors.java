@@ -1,0 +1,14 @@
+package io.shareddb.engine.mysql.client;
+
+import io.shareddb.engine.EngineException;
+import java.sql.SQLException;
+
+/** Reads the MySQL error behind an {@link EngineException}. */
+public final class EngineErrors {
+    private EngineErrors() {}
+
+    /** Returns the server's error number, or 0 if the server did not refuse a statement. */
+    public static int code(EngineException failure) {
+        return failure.getCause() instanceof SQLException refusal ? refusal.getErrorCode() : 0;
+    }
+}
