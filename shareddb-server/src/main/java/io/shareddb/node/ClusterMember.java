@@ -34,8 +34,9 @@ import io.shareddb.cluster.storage.ProbedDisk;
 import io.shareddb.cluster.storage.Storage;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
-import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.capture.CommitTimings;
+import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.mysql.history.LoggedStatements;
 import io.shareddb.engine.mysql.managed.MachineBoot;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.outcome.CommitOutcomes;
@@ -108,6 +109,7 @@ final class ClusterMember implements AutoCloseable {
     private final MemberDirectory directory;
     private final ReplicatedLog log;
     private final LogArchive archive;
+    private final LoggedStatements statements = new LoggedStatements();
     private final UncheckedDefinitions unchecked;
     private final NodeHistory nodeHistory;
     private final Optional<EngineReplication> side;
@@ -150,7 +152,7 @@ final class ClusterMember implements AutoCloseable {
             HttpPeerClient peers,
             Optional<NodeTls> tls,
             SharedPort port,
-            Optional<EngineProcess> engine,
+            Optional<MySqlProcess> engine,
             Clients clients,
             Consumer<Throwable> failed,
             Cleanup opened)
@@ -171,8 +173,9 @@ final class ClusterMember implements AutoCloseable {
         Leadership leadership = new Leadership(local, replacement, failed);
         DurableFiles.createDirectories(layout.archive());
         archive = opened.add("archive", new LogArchive(layout.archive(), ManagedEngine.families(), log, leadership));
+        archive.addObserver(statements);
         unchecked = new UncheckedDefinitions(store);
-        engine.ifPresent(process -> archive.onDefinition(unchecked::add));
+        engine.ifPresent(process -> statements.onDefinition(unchecked::add));
         side = engine.map(process ->
                 opened.add("engine side", new EngineReplication(config, process, id, log, archive, transport.loop())));
         poller = new PeerStatusPoller(id, directory, discovery, peers, System::nanoTime, this::heard);
@@ -268,7 +271,7 @@ final class ClusterMember implements AutoCloseable {
         if (logRuns && logLock.isLost()) {
             failed.accept(new IOException(layout.log() + " was deleted or replaced while the node was running"));
         }
-        engine().ifPresent(EngineProcess::killIfDataIsLost);
+        engine().ifPresent(MySqlProcess::killIfDataIsLost);
     }
 
     private static ScheduledExecutorService ownThread(String name) {
@@ -517,6 +520,10 @@ final class ClusterMember implements AutoCloseable {
         return archive;
     }
 
+    LoggedStatements statements() {
+        return statements;
+    }
+
     NodeHistory nodeHistory() {
         return nodeHistory;
     }
@@ -533,7 +540,7 @@ final class ClusterMember implements AutoCloseable {
     }
 
     /** Empty on a witness. */
-    Optional<EngineProcess> engine() {
+    Optional<MySqlProcess> engine() {
         return side.map(EngineReplication::engine);
     }
 
@@ -602,16 +609,15 @@ final class ClusterMember implements AutoCloseable {
                 }));
     }
 
-    private static Optional<SnapshotSource> source(EngineProcess running, CopyForm form) {
+    private static Optional<SnapshotSource> source(MySqlProcess running, CopyForm form) {
         return switch (form) {
-            case ROWS ->
-                Optional.of(running.family().administer(running.access()).snapshotSource());
+            case ROWS -> Optional.of(running.administer().snapshotSource());
             case FILES -> running.files().map(FileCopies::source);
         };
     }
 
     /** The engine, while it is whole and no promotion would have to wait for a copy of it. */
-    Optional<EngineProcess> copyableEngine() {
+    Optional<MySqlProcess> copyableEngine() {
         return engine().filter(running -> role.view().readable() && !takesOver());
     }
 
