@@ -1,6 +1,9 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.repair.ReseedException;
+import io.shareddb.cluster.role.health.EngineFailures;
+import io.shareddb.cluster.role.loop.BackOff;
+import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;

@@ -1,6 +1,16 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.role.AppliedSeq.Progress;
+import io.shareddb.cluster.role.health.AppliedSeq.Progress;
+import io.shareddb.cluster.role.health.ApplierCrashes;
+import io.shareddb.cluster.role.health.EngineWatch;
+import io.shareddb.cluster.role.loop.BackOff;
+import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.cluster.role.reconcile.Adoption;
+import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
+import io.shareddb.cluster.role.reconcile.Reconciler;
+import io.shareddb.cluster.role.reconcile.RolePlan;
+import io.shareddb.cluster.role.reconcile.Verdict;
+import io.shareddb.cluster.role.tuning.ParallelApplyTuner;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
@@ -30,12 +40,11 @@ final class FollowerState {
     private final RoleContext role;
     private final RolePlan plan;
     private final CommitHorizonCheck settlement;
-    private final Adoption adoption;
     private final LeadershipTransfer handOver;
     private final Rebuild rebuild;
     private final LeaderSync sync;
     private final EngineWatch watch;
-    private final PositionCheck check;
+    private final Reconciler reconciler;
     private final BackOff checks;
     private final ApplierStops applierStops = new ApplierStops();
     private final ParallelApplyTuner pace = new ParallelApplyTuner();
@@ -55,13 +64,19 @@ final class FollowerState {
         this.role = role;
         this.plan = plan;
         this.settlement = settlement;
-        this.adoption = adoption;
         this.handOver = handOver;
         this.rebuild = rebuild;
         this.sync = sync;
         this.watch = new EngineWatch(role.thread(), role.parts().archive());
-        this.check = new PositionCheck(
-                role.parts().own(), role.parts().archive(), role.settings().replayLimit());
+        RoleParts parts = role.parts();
+        this.reconciler = new Reconciler(
+                parts.own(),
+                parts.engine(),
+                parts.archive(),
+                role.settings().replayLimit(),
+                plan,
+                settlement,
+                adoption);
         this.checks = role.backOff();
         this.crashes = new ApplierCrashes(role.thread());
     }
@@ -209,16 +224,7 @@ final class FollowerState {
     private boolean compare(RoleInputs.Snapshot now) {
         Engine engine = role.runner().engine();
         EngineState state = engine.state();
-        boolean settled = settlement.settled(now.leads());
-        Verdict verdict = adoption.judge(state, settled)
-                .orElseGet(() -> check.judge(
-                        role.parts().engine().family(),
-                        state,
-                        role.runner().madeAnew(),
-                        plan.verified(),
-                        plan.ahead(),
-                        settled,
-                        now.leads()));
+        Verdict verdict = reconciler.reconcile(state, role.runner().madeAnew(), now.leads());
         if (verdict instanceof Verdict.Wait wait) {
             role.trouble().is(wait.reason());
             handOver.giveAway(now, wait.reason());
@@ -335,6 +341,30 @@ final class FollowerState {
                     role.parts().own(),
                     FailureText.of(e));
             role.runner().kill();
+        }
+    }
+
+    /** Counts how often the applier stopped without getting any further in between. */
+    private static final class ApplierStops {
+        private static final int PATIENCE = 2;
+
+        private int times;
+        private long lastSeq = -1;
+
+        /** Records a stop after {@code seq}, and returns the number of consecutive stops. */
+        int count(long seq) {
+            times = seq > lastSeq || times > PATIENCE ? 1 : times + 1;
+            lastSeq = seq;
+            return times;
+        }
+
+        boolean isFirst() {
+            return times == 1;
+        }
+
+        /** Nothing but a fresh copy will help. */
+        boolean isHopeless() {
+            return times > PATIENCE;
         }
     }
 }

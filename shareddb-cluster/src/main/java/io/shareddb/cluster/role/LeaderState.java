@@ -1,5 +1,7 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.cluster.role.tuning.CommitGrouping;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.log.LogState;

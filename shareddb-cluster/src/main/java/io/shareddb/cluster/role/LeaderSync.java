@@ -3,6 +3,8 @@ package io.shareddb.cluster.role;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.role.loop.RoleExecutor;
+import io.shareddb.cluster.role.reconcile.RolePlan;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.log.LogState;

@@ -1,6 +1,10 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.role.loop.BackOff;
+import io.shareddb.cluster.role.loop.RoleExecutor;
+import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.cluster.role.reconcile.Adoption;
 import io.shareddb.engine.EngineException;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;

@@ -1,7 +1,14 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.cluster.role.AppliedSeq.Progress;
+import io.shareddb.cluster.role.health.AppliedSeq.Progress;
+import io.shareddb.cluster.role.loop.RoleExecutor;
+import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.cluster.role.loop.StatusReason;
+import io.shareddb.cluster.role.reconcile.Adoption;
+import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
+import io.shareddb.cluster.role.reconcile.RolePlan;
+import io.shareddb.cluster.role.tuning.VariableSharing;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.log.NodeId;

@@ -1,6 +1,7 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.member.StateStore;
+import io.shareddb.cluster.role.reconcile.RolePlan;
 import java.util.Optional;
 
 /** What a node that does not run will do to its engine when it starts. Stateless. */

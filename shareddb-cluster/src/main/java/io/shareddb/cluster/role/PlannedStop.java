@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.engine.EngineException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -2,6 +2,9 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.repair.Reseed;
 import io.shareddb.cluster.repair.ReseedException;
+import io.shareddb.cluster.role.loop.BackOff;
+import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
+import io.shareddb.cluster.role.reconcile.RolePlan;
 import io.shareddb.engine.DivergedException;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.IncompleteCopyException;

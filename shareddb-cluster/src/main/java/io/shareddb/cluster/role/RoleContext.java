@@ -1,5 +1,10 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.role.loop.BackOff;
+import io.shareddb.cluster.role.loop.RoleExecutor;
+import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.cluster.role.loop.StatusReason;
+
 /**
  * What the pieces of one role share.
  *

@@ -2,6 +2,8 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.cluster.role.loop.StatusReason;
 import io.shareddb.log.RemovedException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

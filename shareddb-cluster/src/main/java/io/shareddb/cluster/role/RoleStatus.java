@@ -5,6 +5,7 @@ import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.repair.Reseed;
+import io.shareddb.cluster.role.health.AppliedSeq;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.log.archive.TransactionArchive;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.cluster.role.loop.RoleExecutor;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.PriorityQueue;

@@ -3,6 +3,7 @@ package io.shareddb.cluster.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.peer.NodeState;
+import io.shareddb.cluster.role.health.AppliedSeq;
 import io.shareddb.engine.EngineException;
 import io.shareddb.log.NodeId;
 import java.time.Duration;

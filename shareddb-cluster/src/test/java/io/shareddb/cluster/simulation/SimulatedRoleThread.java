@@ -1,6 +1,6 @@
 package io.shareddb.cluster.simulation;
 
-import io.shareddb.cluster.role.RoleExecutor;
+import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.log.simulation.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayDeque;

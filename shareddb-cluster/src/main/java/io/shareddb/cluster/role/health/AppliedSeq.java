@@ -1,4 +1,4 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.health;
 
 import io.shareddb.log.archive.Committed;
 import io.shareddb.log.archive.Resolution;
@@ -10,14 +10,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** From an engine's position to a sequence number and a lag, remembering the last answer. One thread; reads files. */
-final class AppliedSeq {
+public final class AppliedSeq {
     /**
      * How far an engine is.
      *
      * @param seq the last transaction that it holds
      * @param lagSeconds how long the next one has been waiting; 0 when there is none
      */
-    record Progress(long seq, double lagSeconds) {
+    public record Progress(long seq, double lagSeconds) {
         static final Progress NONE = new Progress(0, 0);
     }
 

@@ -1,5 +1,6 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.tuning;
 
+import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.engine.Engine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -8,7 +9,7 @@ import org.slf4j.LoggerFactory;
  * Tells a leading engine how many sessions write at once, when that has changed for good. Role thread only; the engine
  * is told on another one, so that an engine that hangs is noticed.
  */
-final class CommitGrouping {
+public final class CommitGrouping {
     private static final Logger log = LoggerFactory.getLogger(CommitGrouping.class);
 
     private final RoleExecutor thread;
@@ -16,12 +17,12 @@ final class CommitGrouping {
     private int seen;
     private boolean telling;
 
-    CommitGrouping(RoleExecutor thread) {
+    public CommitGrouping(RoleExecutor thread) {
         this.thread = thread;
     }
 
     /** The engine leads from now on, and was told nothing. */
-    void restart() {
+    public void restart() {
         told = 0;
         seen = 0;
     }
@@ -30,7 +31,7 @@ final class CommitGrouping {
      * A number counts when two looks in a row agree on it: what comes and goes at once is not worth a change of
      * settings.
      */
-    void look(int writers, Engine engine) {
+    public void look(int writers, Engine engine) {
         int rounded = rounded(writers);
         boolean twice = rounded == seen;
         seen = rounded;

@@ -1,4 +1,4 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.tuning;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * long as that is enough; when the engine has been behind for a while, each way has its trial, and the faster one
  * stays.
  */
-final class ParallelApplyTuner {
+public final class ParallelApplyTuner {
     /** Transactions; fewer are no reason to change anything. */
     private static final long BEHIND = 1_000;
 
@@ -36,7 +36,7 @@ final class ParallelApplyTuner {
     private @Nullable Long decidedAtNanos;
 
     /** The engine follows from now on, with one applier. */
-    void restart() {
+    public void restart() {
         parallel = false;
         decidedAtNanos = null;
         forgetTrial();
@@ -53,7 +53,7 @@ final class ParallelApplyTuner {
      * @param applied what it has applied of the {@code committed} transactions
      * @return true if it is to apply in parallel from now on, false if not, empty if all stays as it is
      */
-    Optional<Boolean> look(long nowNanos, long committed, long applied) {
+    public Optional<Boolean> look(long nowNanos, long committed, long applied) {
         Long decided = decidedAtNanos;
         if (decided != null) {
             if (nowNanos - decided < KEPT.toNanos()) {

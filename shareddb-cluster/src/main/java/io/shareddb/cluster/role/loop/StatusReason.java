@@ -1,23 +1,23 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.loop;
 
 /** Why a node is not what it should be, in words for people. Role thread only. */
-final class StatusReason {
+public final class StatusReason {
     private String text = "";
 
-    void is(String now) {
+    public void is(String now) {
         text = now;
     }
 
-    void isOver() {
+    public void isOver() {
         text = "";
     }
 
     /** Empty when there is none. */
-    String text() {
+    public String text() {
         return text;
     }
 
-    boolean exists() {
+    public boolean exists() {
         return !text.isEmpty();
     }
 }

@@ -1,16 +1,16 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.loop;
 
 import java.time.Duration;
 
 /** Pauses between tries that get longer with each failure in a row. Role thread only. */
-final class BackOff {
+public final class BackOff {
     private final RoleExecutor thread;
     private final Duration first;
     private final Duration max;
     private int failures;
     private long notBefore;
 
-    BackOff(RoleExecutor thread, Duration first, Duration max) {
+    public BackOff(RoleExecutor thread, Duration first, Duration max) {
         this.thread = thread;
         this.first = first;
         this.max = max;
@@ -18,11 +18,11 @@ final class BackOff {
     }
 
     /** In a row. */
-    int failures() {
+    public int failures() {
         return failures;
     }
 
-    void failed() {
+    public void failed() {
         long pause = first.toNanos();
         for (int i = 0; i < failures && pause < max.toNanos(); i++) {
             pause *= 2;
@@ -31,13 +31,13 @@ final class BackOff {
         notBefore = thread.nanoTime() + Math.min(pause, max.toNanos());
     }
 
-    void succeeded() {
+    public void succeeded() {
         failures = 0;
         notBefore = thread.nanoTime();
     }
 
     /** Whether the next try may begin; if not, {@code wake} runs when it may. */
-    boolean due(Runnable wake) {
+    public boolean due(Runnable wake) {
         long left = notBefore - thread.nanoTime();
         if (left <= 0) {
             return true;

@@ -1,4 +1,4 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.tuning;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.reconcile;
 
 import io.shareddb.engine.EngineState;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;

@@ -1,9 +1,9 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.reconcile;
 
 import io.shareddb.log.position.EnginePosition;
 
 /** What to do with an engine whose content is compared with the history. */
-sealed interface Verdict {
+public sealed interface Verdict {
     /**
      * It holds a part of the history and nothing else.
      *

@@ -1,4 +1,4 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.reconcile;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.cluster.member.ClusterJson;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A rebuild is written down before the engine's content is touched and crossed out when the copy is complete, so
  * that an engine that is half of one thing and half of another never serves.
  */
-final class RolePlan {
+public final class RolePlan {
     private static final String NAME = "role";
 
     private record Document(
@@ -26,7 +26,7 @@ final class RolePlan {
     private final StateStore store;
     private Document document;
 
-    RolePlan(StateStore store) {
+    public RolePlan(StateStore store) {
         this.store = store;
         this.document = store.read(NAME)
                 .map(json -> {
@@ -40,36 +40,33 @@ final class RolePlan {
     }
 
     /** Why the engine's content must be replaced; null when it need not be. */
-    @Nullable
-    String reseed() {
+    public @Nullable String reseed() {
         return document.reseed();
     }
 
     /** The last transaction of the engine's own that was found in the history; null for none. */
-    @Nullable
-    String verified() {
+    public @Nullable String verified() {
         return document.verified();
     }
 
-    void startReseed(String reason) {
+    public void startReseed(String reason) {
         save(new Document(reason, null, null, null));
     }
 
-    void finishReseed() {
+    public void finishReseed() {
         save(Document.EMPTY);
     }
 
-    void verify(String originated) {
+    public void verify(String originated) {
         save(new Document(document.reseed(), originated, document.unsyncedBoot(), document.ahead()));
     }
 
     /** The last transaction of what the engine holds beyond the log, while that is being added to it; null for none. */
-    @Nullable
-    String ahead() {
+    public @Nullable String ahead() {
         return document.ahead();
     }
 
-    void ahead(@Nullable String last) {
+    public void ahead(@Nullable String last) {
         save(new Document(document.reseed(), document.verified(), document.unsyncedBoot(), last));
     }
 
@@ -77,16 +74,15 @@ final class RolePlan {
      * The machine's boot during which the engine committed as a leader without syncing, and was not synced since; null
      * for none.
      */
-    @Nullable
-    String unsyncedBoot() {
+    public @Nullable String unsyncedBoot() {
         return document.unsyncedBoot();
     }
 
-    void leadUnsynced(String boot) {
+    public void leadUnsynced(String boot) {
         save(new Document(document.reseed(), document.verified(), boot, document.ahead()));
     }
 
-    void synced() {
+    public void synced() {
         save(new Document(document.reseed(), document.verified(), null, document.ahead()));
     }
 

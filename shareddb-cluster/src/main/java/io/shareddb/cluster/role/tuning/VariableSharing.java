@@ -1,5 +1,6 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.tuning;
 
+import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.engine.Engine;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
@@ -12,18 +13,18 @@ import org.slf4j.LoggerFactory;
  * Lets the engine share the global variables that clients set. Role thread only; the engine works on another one, so
  * that one that waits for a majority holds nothing up.
  */
-final class VariableSharing {
+public final class VariableSharing {
     private static final Logger log = LoggerFactory.getLogger(VariableSharing.class);
 
     private final RoleExecutor thread;
     private boolean sharing;
 
-    VariableSharing(RoleExecutor thread) {
+    public VariableSharing(RoleExecutor thread) {
         this.thread = thread;
     }
 
     /** At each look at the engine. */
-    void look(Engine engine) {
+    public void look(Engine engine) {
         if (sharing) {
             return;
         }
@@ -42,12 +43,12 @@ final class VariableSharing {
     }
 
     /** The engine leads, and a client has just set some. Completes when a majority has them. */
-    CompletionStage<Void> record(Engine engine) {
+    public CompletionStage<Void> record(Engine engine) {
         return work(engine::recordVariables);
     }
 
     /** The engine follows, and the leader has just recorded some. Completes when the engine has them. */
-    CompletionStage<Void> adopt(Engine engine, EnginePosition position, Duration limit) {
+    public CompletionStage<Void> adopt(Engine engine, EnginePosition position, Duration limit) {
         return work(() -> {
             engine.awaitApplied(position, limit);
             engine.shareVariables();

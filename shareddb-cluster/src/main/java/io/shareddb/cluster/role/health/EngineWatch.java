@@ -1,6 +1,7 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.health;
 
-import io.shareddb.cluster.role.AppliedSeq.Progress;
+import io.shareddb.cluster.role.health.AppliedSeq.Progress;
+import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineState;
 import io.shareddb.log.archive.TransactionArchive;
@@ -15,14 +16,14 @@ import org.slf4j.LoggerFactory;
  * Looks at the engine now and then: how far it is, whether its applier runs, whether it answers at all. Role thread
  * only, but for {@link #progress}; the questions are asked on another thread.
  */
-final class EngineWatch {
+public final class EngineWatch {
     private static final Logger log = LoggerFactory.getLogger(EngineWatch.class);
 
     /** Looks without an error after which an applier that does not run is taken for stopped. */
     private static final int MISSED_LOOKS = 10;
 
     /** An applier that has work and finishes no transaction for so long is stalled. */
-    static final Duration STALL = Duration.ofSeconds(15);
+    public static final Duration STALL = Duration.ofSeconds(15);
 
     private record Seen(EngineState state, Progress progress) {}
 
@@ -41,25 +42,24 @@ final class EngineWatch {
     private Optional<String> originated = Optional.empty(); // the engine's own last transaction; "" for none
     private boolean errant;
 
-    EngineWatch(RoleExecutor thread, TransactionArchive archive) {
+    public EngineWatch(RoleExecutor thread, TransactionArchive archive) {
         this.thread = thread;
         this.archive = archive;
         this.appliedSeq = new AppliedSeq(archive);
     }
 
     /** How far this process was at the last look, {@link Progress#NONE} before the first; thread-safe. */
-    Progress progress() {
+    public Progress progress() {
         return progress;
     }
 
     /** Why its applier stopped; null while it runs. */
-    @Nullable
-    String stopped() {
+    public @Nullable String stopped() {
         return stopped;
     }
 
     /** It was just told to follow. */
-    void follows() {
+    public void follows() {
         followed++;
         idleLooks = 0;
         stopped = null;
@@ -70,24 +70,24 @@ final class EngineWatch {
     }
 
     /** The engine was told to follow while {@code state} described it. Any later transaction of its own is errant. */
-    void follows(EngineState state) {
+    public void follows(EngineState state) {
         follows();
         originated = Optional.of(state.originated().map(Gtid::text).orElse(""));
     }
 
     /** The applier was restarted with other settings. */
-    void restarted() {
+    public void restarted() {
         followed++;
         idleLooks = 0;
         stopped = null;
     }
 
-    boolean stalled() {
+    public boolean stalled() {
         return stalled;
     }
 
     /** Tells whether a client has written to this following engine. */
-    boolean errant() {
+    public boolean errant() {
         return errant;
     }
 
@@ -95,12 +95,12 @@ final class EngineWatch {
      * It has not answered for longer than {@code limit}, however often it was asked. That nobody could ask is no answer
      * either.
      */
-    boolean silent(Duration limit) {
+    public boolean silent(Duration limit) {
         return unanswered && thread.nanoTime() - unansweredSinceNanos > limit.toNanos();
     }
 
     /** Another process: what the former was asked does not matter any more, and this one may hold less than it did. */
-    void forget() {
+    public void forget() {
         follows();
         asking = false;
         unanswered = false;
@@ -115,7 +115,7 @@ final class EngineWatch {
      * @param answers runs when it has answered
      * @param wake runs when something must be done
      */
-    void look(Engine engine, boolean following, Runnable answers, Runnable wake) {
+    public void look(Engine engine, boolean following, Runnable answers, Runnable wake) {
         if (asking) {
             return;
         }

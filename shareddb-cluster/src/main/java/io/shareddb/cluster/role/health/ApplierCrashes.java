@@ -1,12 +1,14 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.health;
 
+import io.shareddb.cluster.role.loop.BackOff;
+import io.shareddb.cluster.role.loop.RoleExecutor;
 import java.time.Duration;
 
 /**
  * Finds out whether the engine's process ends whenever it applies a certain transaction, and keeps it from doing that
  * too often. Role thread only.
  */
-final class ApplierCrashes {
+public final class ApplierCrashes {
     /** So many in a row, and only a copy that has the transaction behind it helps. */
     private static final int PATIENCE = 3;
 
@@ -18,7 +20,7 @@ final class ApplierCrashes {
     private int endings;
     private int times;
 
-    ApplierCrashes(RoleExecutor thread) {
+    public ApplierCrashes(RoleExecutor thread) {
         this.pauses = new BackOff(thread, FIRST_PAUSE, MAX_PAUSE);
     }
 
@@ -29,7 +31,7 @@ final class ApplierCrashes {
      * @param endingsSoFar how often its process has ended by itself
      * @return whether it has ended once more without having got beyond {@code seq}
      */
-    boolean isAnother(long seq, int endingsSoFar) {
+    public boolean isAnother(long seq, int endingsSoFar) {
         boolean ended = endingsSoFar != endings;
         endings = endingsSoFar;
         if (seq != nextSeq) {
@@ -46,21 +48,21 @@ final class ApplierCrashes {
         return true;
     }
 
-    int times() {
+    public int times() {
         return times;
     }
 
-    boolean isHopeless() {
+    public boolean isHopeless() {
         return times >= PATIENCE;
     }
 
     /** Whether it may try once more; if not, {@code wake} runs when it may. */
-    boolean due(Runnable wake) {
+    public boolean due(Runnable wake) {
         return pauses.due(wake);
     }
 
     /** Its content is another one now. */
-    void forget() {
+    public void forget() {
         nextSeq = -1;
         times = 0;
         pauses.succeeded();

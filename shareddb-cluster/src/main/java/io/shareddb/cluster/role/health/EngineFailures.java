@@ -1,12 +1,13 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.health;
 
+import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.engine.BrokenEngineException;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Counts how an engine's process fails, to tell data that are broken from trouble that passes. Role thread only. */
-final class EngineFailures {
+public final class EngineFailures {
     /** Starts in a row in which the program ended or did not answer. */
     private static final int FAILED_STARTS = 5;
 
@@ -25,17 +26,17 @@ final class EngineFailures {
     private long startedNanos;
     private String last = "";
 
-    EngineFailures(RoleExecutor thread) {
+    public EngineFailures(RoleExecutor thread) {
         this.thread = thread;
     }
 
-    void started() {
+    public void started() {
         failedStarts = 0;
         startedNanos = thread.nanoTime();
     }
 
     /** A taken port, a folder that is not ours: that says nothing about the data. */
-    void doesNotStart(@Nullable Throwable failure) {
+    public void doesNotStart(@Nullable Throwable failure) {
         if (failure instanceof BrokenEngineException) {
             failedStarts++;
             last = String.valueOf(failure.getMessage());
@@ -47,7 +48,7 @@ final class EngineFailures {
      *
      * @param underClients while it executed statements of clients
      */
-    void ended(String how, boolean underClients) {
+    public void ended(String how, boolean underClients) {
         if (thread.nanoTime() - startedNanos >= SHORT_LIFE.toNanos()) {
             shortLives = 0;
             shortLivesWithClients = 0;
@@ -60,14 +61,14 @@ final class EngineFailures {
     }
 
     /** Its data are other ones now. */
-    void replaced() {
+    public void replaced() {
         failedStarts = 0;
         shortLives = 0;
         shortLivesWithClients = 0;
     }
 
     /** Why the data are taken for broken; empty while they are not. */
-    Optional<String> verdict() {
+    public Optional<String> verdict() {
         if (failedStarts >= FAILED_STARTS) {
             return Optional.of("the engine failed to start on its data " + failedStarts + " times: " + last);
         }

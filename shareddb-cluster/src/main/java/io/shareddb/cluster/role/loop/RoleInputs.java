@@ -1,4 +1,4 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.loop;
 
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
@@ -8,9 +8,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What the outside tells a role: always the newest, never a queue. Thread-safe; every change wakes the role. */
-final class RoleInputs implements LeadershipListener {
+public final class RoleInputs implements LeadershipListener {
     /** What a node that is cut off says. */
-    static final String CUT_OFF = "its Raft log lacks entries that no other node retains";
+    public static final String CUT_OFF = "its Raft log lacks entries that no other node retains";
 
     /**
      * All of it at one instant.
@@ -23,7 +23,7 @@ final class RoleInputs implements LeadershipListener {
      * @param stopping a planned stop was asked for
      * @param draining others should lead
      */
-    record Snapshot(
+    public record Snapshot(
             long leadingTerm,
             Optional<NodeId> leader,
             long term,
@@ -31,14 +31,14 @@ final class RoleInputs implements LeadershipListener {
             @Nullable Throwable fatal,
             boolean stopping,
             boolean draining) {
-        boolean leads() {
+        public boolean leads() {
             return leadingTerm > 0;
         }
 
         /**
          * What comes next in the log is not to be had from anybody: the node is as of then, whatever the others commit.
          */
-        boolean cutOff(ReplicatedLog log) {
+        public boolean cutOff(ReplicatedLog log) {
             return lacksUpTo > 0 && log.state().commitIndex() < lacksUpTo;
         }
     }
@@ -46,11 +46,11 @@ final class RoleInputs implements LeadershipListener {
     private final Runnable wake;
     private Snapshot now = new Snapshot(0, Optional.empty(), 0, 0, null, false, false); // guarded by this
 
-    RoleInputs(Runnable wake) {
+    public RoleInputs(Runnable wake) {
         this.wake = wake;
     }
 
-    synchronized Snapshot now() {
+    public synchronized Snapshot now() {
         return now;
     }
 
@@ -105,11 +105,11 @@ final class RoleInputs implements LeadershipListener {
                 new Snapshot(was.leadingTerm, was.leader, was.term, was.lacksUpTo, cause, was.stopping, was.draining));
     }
 
-    void draining(boolean on) {
+    public void draining(boolean on) {
         change(was -> new Snapshot(was.leadingTerm, was.leader, was.term, was.lacksUpTo, was.fatal, was.stopping, on));
     }
 
-    void stop() {
+    public void stop() {
         change(was ->
                 new Snapshot(was.leadingTerm, was.leader, was.term, was.lacksUpTo, was.fatal, true, was.draining));
     }

@@ -1,4 +1,4 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.reconcile;
 
 import io.shareddb.engine.EngineState;
 import io.shareddb.log.NodeId;
@@ -11,13 +11,13 @@ import java.util.Optional;
  * whatever transactions it had before, and only that node may open the first epoch. The others wait for that and get
  * copies. Role thread only.
  */
-final class Adoption {
+public final class Adoption {
     private final NodeId own;
     private final Optional<NodeId> adopted;
     private final TransactionArchive archive;
 
     /** @param adopted empty: the cluster begins empty, and nothing here has any effect */
-    Adoption(NodeId own, Optional<NodeId> adopted, TransactionArchive archive) {
+    public Adoption(NodeId own, Optional<NodeId> adopted, TransactionArchive archive) {
         this.own = own;
         this.adopted = adopted;
         this.archive = archive;
@@ -58,7 +58,7 @@ final class Adoption {
     }
 
     /** Of those who could lead instead of this node, who may. */
-    List<NodeId> mayLead(List<NodeId> candidates) {
+    public List<NodeId> mayLead(List<NodeId> candidates) {
         return waits()
                 ? candidates.stream()
                         .filter(candidate -> adopted.equals(Optional.of(candidate)))

@@ -1,4 +1,4 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.loop;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;

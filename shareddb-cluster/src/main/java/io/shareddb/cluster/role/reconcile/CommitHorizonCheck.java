@@ -1,6 +1,7 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.reconcile;
 
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.log.LogState;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * leader knew to be committed afterwards: what the engine applied may be of the present epoch, and a node that was
  * started again knows less than before of what is committed.
  */
-final class CommitHorizonCheck {
+public final class CommitHorizonCheck {
     private static final Duration RETRY = Duration.ofMillis(100);
     private static final Duration ANSWER = Duration.ofSeconds(1); // so old may be what a status says when it comes
 
@@ -35,7 +36,7 @@ final class CommitHorizonCheck {
     private long restartNanos;
 
     /** @param peers what others said last */
-    CommitHorizonCheck(
+    public CommitHorizonCheck(
             NodeId own,
             ReplicatedLog log,
             TransactionArchive archive,
@@ -52,7 +53,7 @@ final class CommitHorizonCheck {
     }
 
     /** The engine may have written something since the last time. */
-    void restart() {
+    public void restart() {
         round++;
         asking = false;
         barrierIndex = -1;
@@ -60,7 +61,7 @@ final class CommitHorizonCheck {
     }
 
     /** Whether it is known; asks the leader if not, and wakes the role when there is an answer. */
-    boolean settled(boolean leads) {
+    public boolean settled(boolean leads) {
         LogState state = log.state();
         if (leads || hasWhatTheLeaderHad(state)) {
             return true;
