@@ -38,9 +38,6 @@ import org.slf4j.LoggerFactory;
 public final class NodeRole implements Role {
     private static final Logger log = LoggerFactory.getLogger(NodeRole.class);
 
-    /** The log starts without an engine when that takes longer: the vote counts all the same. */
-    private static final Duration LOG_WAITS_FOR_ENGINE = Duration.ofSeconds(15);
-
     private final RoleParts parts;
     private final RoleSettings settings;
     private final RoleExecutor thread;
@@ -54,17 +51,9 @@ public final class NodeRole implements Role {
     private final Rebuild rebuild;
     private final FollowerState following;
     private final LeaderState leading;
-    private final PlannedStop plannedStop;
+    private final RoleStateMachine machine;
     private final RoleDescription description;
     private final AtomicBoolean queued = new AtomicBoolean();
-    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-
-    // Role thread only.
-    private boolean started;
-    private boolean ended;
-    private long startedNanos;
-    private boolean logStarted;
-    private int seenGeneration;
 
     /**
      * Prepares; nothing happens before {@link #start}.
@@ -89,7 +78,7 @@ public final class NodeRole implements Role {
         this.rebuild = new Rebuild(role, plan, settlement);
         this.following = new FollowerState(role, plan, settlement, adoption, handOver, rebuild, sync);
         this.leading = new LeaderState(role, handOver, following, rebuild, sync);
-        this.plannedStop = new PlannedStop(role, handOver, leading, sync);
+        this.machine = new RoleStateMachine(role, handOver, following, leading, rebuild, sync);
         this.description = new RoleDescription(role, handOver, following, leading, rebuild, sync);
     }
 
@@ -97,12 +86,7 @@ public final class NodeRole implements Role {
     @Override
     public void start() {
         thread.execute(() -> {
-            started = true;
-            startedNanos = thread.nanoTime();
-            if (sync.lost()) {
-                rebuild.request("the machine lost power while this node was the leader");
-            }
-            thread.schedule(LOG_WAITS_FOR_ENGINE, this::wake);
+            machine.start();
             poll();
             turn();
         });
@@ -140,7 +124,9 @@ public final class NodeRole implements Role {
         CompletableFuture<NodeId> result = new CompletableFuture<>();
         LeadershipTransfer.Mode mode = insist ? LeadershipTransfer.Mode.INSIST : LeadershipTransfer.Mode.IF_QUIET;
         thread.execute(() -> {
-            if (ended || inputs.now().stopping() || !publisher.view().writable()) {
+            if (machine.isStopped()
+                    || inputs.now().stopping()
+                    || !publisher.view().writable()) {
                 result.completeExceptionally(new OperationException(parts.own() + " is not the leader"));
             } else {
                 handOver.begin(to, mode, result);
@@ -174,7 +160,7 @@ public final class NodeRole implements Role {
     }
 
     private @Nullable String refusalOfReseed() {
-        if (ended || inputs.now().stopping()) {
+        if (machine.isStopped() || inputs.now().stopping()) {
             return " is stopping";
         }
         if (inputs.now().leads()) {
@@ -190,7 +176,7 @@ public final class NodeRole implements Role {
     @Override
     public CompletionStage<Void> stop() {
         inputs.stop();
-        return stopped.copy();
+        return machine.whenStopped();
     }
 
     @Override
@@ -223,11 +209,11 @@ public final class NodeRole implements Role {
      */
     private void turn() {
         queued.set(false);
-        if (!started) {
+        if (!machine.isStarted()) {
             return;
         }
         try {
-            boolean more = step(inputs.now());
+            boolean more = machine.step(inputs.now());
             publish();
             if (more) {
                 wake();
@@ -240,128 +226,8 @@ public final class NodeRole implements Role {
         }
     }
 
-    /** One step towards what should be; true if another one may follow at once. */
-    private boolean step(RoleInputs.Snapshot now) {
-        if (ended) {
-            return false;
-        }
-        if (now.stopping()) {
-            stopInOrder(now);
-            return false;
-        }
-        if (seenGeneration != runner.generation()) { // another process, or none: it neither follows nor leads
-            seenGeneration = runner.generation();
-            following.forget();
-        }
-        String end = leading.reasonToEnd(now);
-        if (end != null) {
-            leading.end(now, end);
-            return true;
-        }
-        if (now.fatal() != null) {
-            return false;
-        }
-        if (startLogWhenDue()) {
-            return true;
-        }
-        return switch (runner.condition()) {
-            case BUSY -> {
-                handOver.giveAwayWithoutEngine(now, "the engine is not ready");
-                yield false;
-            }
-            case DOWN -> {
-                handOver.giveAwayWithoutEngine(now, "the engine is not running");
-                yield engineDown(now);
-            }
-            case READY -> engineReady(now);
-        };
-    }
-
-    private boolean startLogWhenDue() {
-        boolean late = thread.nanoTime() - startedNanos >= LOG_WAITS_FOR_ENGINE.toNanos();
-        if (logStarted || !(runner.tried() || late)) {
-            return false;
-        }
-        logStarted = true;
-        try {
-            parts.startLog().run();
-        } catch (RuntimeException e) {
-            log.error("{}: the Raft log failed to start", parts.own(), e);
-            inputs.onFatal(e);
-        }
-        return true;
-    }
-
-    private boolean engineDown(RoleInputs.Snapshot now) {
-        if (!parts.engine().managed()) { // comes back when it comes back; what it holds can be replaced only then
-            runner.start();
-            return false;
-        }
-        if (rebuild.due()) {
-            return rebuildWhenLogRuns(now);
-        }
-        if (logStarted && rebuild.requestIfBroken(now.leads())) {
-            return true;
-        }
-        runner.start();
-        return false;
-    }
-
-    private boolean engineReady(RoleInputs.Snapshot now) {
-        if (following.hangs()) {
-            log.warn(
-                    "{}: the engine has not answered for {}ms; killing it",
-                    parts.own(),
-                    settings.unresponsive().toMillis());
-            runner.kill();
-            return true;
-        }
-        String incomplete = runner.incomplete();
-        if (!rebuild.due() && incomplete != null) {
-            rebuild.request(incomplete);
-        }
-        if (rebuild.due()) {
-            handOver.giveAway(now, "the engine must be reseeded");
-            return rebuildWhenLogRuns(now);
-        }
-        Optional<String> distrusted = parts.engine().distrusted();
-        if (distrusted.isPresent()) {
-            return logStarted && rebuild.resolveDistrust(distrusted.get(), now.leads());
-        }
-        if (!following.compared()) {
-            return logStarted && following.begin(now);
-        }
-        if (leading.takeover() != null) {
-            return leading.advance(now);
-        }
-        if (following.ahead() && !now.leads()) {
-            following.interrupted();
-            return true;
-        }
-        if (following.brokeOff()) {
-            following.again();
-            return true;
-        }
-        return now.leads() && leading.begin(now);
-    }
-
-    private boolean rebuildWhenLogRuns(RoleInputs.Snapshot now) {
-        if (logStarted) {
-            rebuild.begin(now.leads());
-        }
-        return false;
-    }
-
-    private void stopInOrder(RoleInputs.Snapshot now) {
-        if (plannedStop.advance(now, logStarted)) {
-            ended = true;
-            publish();
-            stopped.complete(null);
-        }
-    }
-
     private void poll() {
-        if (ended) {
+        if (machine.isStopped()) {
             return;
         }
         if (runner.ready() && !rebuild.due()) {
@@ -431,6 +297,6 @@ public final class NodeRole implements Role {
     }
 
     private void publish() {
-        publisher.publish(description.view(inputs.now(), ended));
+        publisher.publish(description.view(inputs.now(), machine.isStopped()));
     }
 }

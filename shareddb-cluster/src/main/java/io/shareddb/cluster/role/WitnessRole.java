@@ -6,6 +6,7 @@ import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.BackOff;
+import io.shareddb.cluster.role.loop.Lifecycle;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.log.NodeId;
@@ -68,8 +69,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     // Role thread only.
-    private boolean started;
-    private boolean ended;
+    private Lifecycle lifecycle = Lifecycle.NEW;
     private boolean transferring;
     private boolean looksAgain;
     private int tries;
@@ -98,7 +98,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
                 log.error("{}: the Raft log failed to start", parts.own(), e);
                 inputs.onFatal(e);
             }
-            started = true;
+            lifecycle = Lifecycle.RUNNING;
             turn();
         });
     }
@@ -168,7 +168,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
 
     private void turn() {
         queued.set(false);
-        if (!started || ended) {
+        if (lifecycle != Lifecycle.RUNNING) {
             return;
         }
         RoleInputs.Snapshot now = inputs.now();
@@ -183,11 +183,11 @@ public final class WitnessRole implements Role, NodeStatusSource {
                 && tries < TRIES_TO_LEAVE
                 && !candidates().isEmpty();
         if (now.stopping() && !leaves) {
-            ended = true;
+            lifecycle = Lifecycle.STOPPED;
             stopped.complete(null);
         }
         publisher.publish(derive(now));
-        if (cutOff(now) && !ended && !looksAgain) {
+        if (cutOff(now) && lifecycle == Lifecycle.RUNNING && !looksAgain) {
             looksAgain = true;
             thread.schedule(settings.poll(), this::lookAgain);
         }
@@ -239,11 +239,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
 
     private RoleView derive(RoleInputs.Snapshot now) {
         Throwable fatal = now.fatal();
-        NodeState state = ended
-                ? NodeState.STOPPED
-                : fatal != null
-                        ? NodeState.FAILED
-                        : now.stopping() ? NodeState.DRAINING : cutOff(now) ? NodeState.STARTING : NodeState.FOLLOWING;
+        NodeState state = state(now);
         String reason = fatal != null
                 ? (fatal instanceof RemovedException ? "" : "the Raft log failed: ") + fatal.getMessage()
                 : state == NodeState.STARTING
@@ -251,5 +247,18 @@ public final class WitnessRole implements Role, NodeStatusSource {
                         : now.leads() ? "elected without an engine; transferring leadership" : "";
         long epoch = now.leader().isPresent() ? now.term() : 0;
         return new RoleView(state, reason, epoch, now.leader(), false, false, false);
+    }
+
+    private NodeState state(RoleInputs.Snapshot now) {
+        if (lifecycle == Lifecycle.STOPPED) {
+            return NodeState.STOPPED;
+        }
+        if (now.fatal() != null) {
+            return NodeState.FAILED;
+        }
+        if (now.stopping()) {
+            return NodeState.DRAINING;
+        }
+        return cutOff(now) ? NodeState.STARTING : NodeState.FOLLOWING;
     }
 }
