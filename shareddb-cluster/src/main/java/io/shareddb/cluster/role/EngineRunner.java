@@ -34,12 +34,24 @@ final class EngineRunner {
         READY
     }
 
-    /** An engine that was started. */
-    private record Started(
+    /** The state of the engine's process. */
+    private sealed interface State {}
+
+    private record Down() implements State {}
+
+    private record Busy() implements State {}
+
+    /**
+     * An engine that has started and answers.
+     *
+     * @param anew whether the engine started with an empty data directory and has not followed since
+     * @param incomplete the reason why its data must be replaced, or null
+     */
+    private record Running(
             Engine engine,
             EngineInfo info,
             boolean anew,
-            @Nullable String incomplete) {}
+            @Nullable String incomplete) implements State {}
 
     private final EngineProcess process;
     private final RoleExecutor thread;
@@ -47,10 +59,7 @@ final class EngineRunner {
     private final BackOff backOff;
     private final EngineFailures engineFailures;
     private final Runnable wake;
-    private Condition condition = Condition.DOWN;
-    private @Nullable Engine engine;
-    private boolean madeAnew;
-    private @Nullable String incomplete;
+    private State state = new Down();
     private boolean tried;
     private int generation; // what an earlier process or job reports does not count
     private int endings;
@@ -67,31 +76,33 @@ final class EngineRunner {
     }
 
     Condition condition() {
-        return condition;
+        if (state instanceof Running) {
+            return Condition.READY;
+        }
+        return state instanceof Busy ? Condition.BUSY : Condition.DOWN;
     }
 
     boolean ready() {
-        return condition == Condition.READY;
+        return state instanceof Running;
     }
 
     /** The engine that answers; only while {@link #ready}. */
     Engine engine() {
-        Engine running = engine;
-        if (running == null || condition != Condition.READY) {
+        if (!(state instanceof Running running)) {
             throw new EngineException("the engine is not running");
         }
-        return running;
+        return running.engine();
     }
 
     /** It was empty when it was started, and has not followed yet. */
     boolean madeAnew() {
-        return madeAnew;
+        return state instanceof Running running && running.anew();
     }
 
     /** Why its content must be replaced before anything else; null when it need not be. */
     @Nullable
     String incomplete() {
-        return incomplete;
+        return state instanceof Running running ? running.incomplete() : null;
     }
 
     /** At least one start ended, well or not. */
@@ -139,7 +150,7 @@ final class EngineRunner {
                     boolean anew = process.start();
                     Engine fresh = process.family().administer(process.access());
                     String incomplete = prepare(fresh);
-                    return new Started(fresh, fresh.info(), anew, incomplete);
+                    return new Running(fresh, fresh.info(), anew, incomplete);
                 },
                 null);
     }
@@ -156,7 +167,7 @@ final class EngineRunner {
                 () -> {
                     Engine loaded = job.call();
                     thread.execute(engineFailures::replaced);
-                    return new Started(loaded, info.orElseGet(loaded::info), false, null);
+                    return new Running(loaded, info.orElseGet(loaded::info), false, null);
                 },
                 done);
     }
@@ -167,9 +178,9 @@ final class EngineRunner {
         void ended(@Nullable Throwable failure);
     }
 
-    private void run(Callable<Started> job, @Nullable Outcome done) {
+    private void run(Callable<Running> job, @Nullable Outcome done) {
         int mine = ++generation;
-        condition = Condition.BUSY;
+        state = new Busy();
         thread.work(job, (started, failure) -> {
             if (mine == generation) {
                 ended(mine, started, failure);
@@ -181,12 +192,11 @@ final class EngineRunner {
         });
     }
 
-    private void ended(int mine, @Nullable Started started, @Nullable Throwable failure) {
+    private void ended(int mine, @Nullable Running started, @Nullable Throwable failure) {
         tried = true;
         if (started == null) {
             process.kill(); // whatever is left of it
-            condition = Condition.DOWN;
-            engine = null;
+            state = new Down();
             if (process.hasRoom()) {
                 engineFailures.doesNotStart(failure);
             }
@@ -195,24 +205,20 @@ final class EngineRunner {
             log.warn("{} (failures={})", trouble, backOff.failures(), ReseedException.unlessExpected(failure));
             return;
         }
-        engine = started.engine();
         info = Optional.of(started.info());
-        madeAnew = started.anew();
-        incomplete = started.incomplete();
-        condition = Condition.READY;
+        state = started;
         engineFailures.started();
         trouble = "";
         process.exited().whenComplete((code, problem) -> thread.execute(() -> exited(mine, code)));
     }
 
     private void exited(int mine, @Nullable Integer code) {
-        if (mine != generation || condition != Condition.READY) {
+        if (mine != generation || !ready()) {
             return;
         }
         generation++;
         endings++;
-        condition = Condition.DOWN;
-        engine = null;
+        state = new Down();
         String how = "the engine exited" + (code == null ? "" : " with " + code);
         trouble = how;
         backOff.failed();
@@ -228,24 +234,24 @@ final class EngineRunner {
 
     /** It follows: the next failure is the first one again. */
     void worked() {
-        madeAnew = false;
+        if (state instanceof Running running) {
+            state = new Running(running.engine(), running.info(), false, running.incomplete());
+        }
         backOff.succeeded();
     }
 
     /** {@code kill -9}; it is started again without a pause. */
     void kill() {
         generation++;
-        condition = Condition.DOWN;
-        engine = null;
+        state = new Down();
         process.kill();
     }
 
     /** Ends it for good. */
     void stop(Duration grace) {
-        boolean wasReady = condition == Condition.READY;
+        boolean wasReady = ready();
         generation++;
-        condition = Condition.DOWN;
-        engine = null;
+        state = new Down();
         if (wasReady) {
             process.stop(grace);
         } else {

@@ -37,6 +37,16 @@ final class FollowerState {
             ". The node reseeds itself; keep the leader running until this node follows again,"
                     + " and do not repeat that statement";
 
+    /** The known relation between the engine's data and the history. */
+    private enum Content {
+        /** The data has not been compared since the engine last started, led or stopped applying. */
+        UNVERIFIED,
+        /** The data is a prefix of the history. */
+        VERIFIED,
+        /** The data continues beyond the history. The engine cannot follow, so it must lead or be compared again. */
+        AHEAD
+    }
+
     private final RoleContext role;
     private final RolePlan plan;
     private final CommitHorizonCheck settlement;
@@ -49,8 +59,7 @@ final class FollowerState {
     private final ApplierStops applierStops = new ApplierStops();
     private final ParallelApplyTuner pace = new ParallelApplyTuner();
     private final ApplierCrashes crashes;
-    private boolean compared;
-    private boolean ahead;
+    private Content content = Content.UNVERIFIED;
     private int aheadInVain;
 
     FollowerState(
@@ -83,25 +92,25 @@ final class FollowerState {
 
     /** Its content was found to belong to the history, and nothing happened to it since. */
     boolean compared() {
-        return compared;
+        return content != Content.UNVERIFIED;
     }
 
     /** It holds more than the history, and cannot follow: it must lead first, or be judged again. */
     boolean ahead() {
-        return ahead;
+        return content == Content.AHEAD;
     }
 
     /** It was to lead, could have gone on, and failed. */
     void aheadInVain() {
-        aheadInVain += ahead ? 1 : 0;
+        aheadInVain += ahead() ? 1 : 0;
     }
 
     /** What it held beyond is in the history now: it leads. */
     void arrived() {
-        if (ahead) {
+        if (ahead()) {
             plan.ahead(null);
+            content = Content.VERIFIED;
         }
-        ahead = false;
         aheadInVain = 0;
     }
 
@@ -122,7 +131,7 @@ final class FollowerState {
 
     /** Tells whether the applier has work, but has finished none for a long time. */
     boolean stalled() {
-        return compared && watch.stalled();
+        return compared() && watch.stalled();
     }
 
     String stall() {
@@ -152,12 +161,12 @@ final class FollowerState {
      * @param answers runs when the engine has answered
      */
     void look(boolean following, Runnable answers) {
-        watch.look(role.runner().engine(), following && !ahead, answers, role.wake());
+        watch.look(role.runner().engine(), following && !ahead(), answers, role.wake());
     }
 
     /** Its applier works, and there is an answer how far it is: it gets as many hands as serve it best. */
     void keepUp() {
-        if (ahead || watch.stopped() != null) {
+        if (ahead() || watch.stopped() != null) {
             return;
         }
         long applied = watch.progress().seq();
@@ -181,16 +190,14 @@ final class FollowerState {
 
     /** Another process runs, or none. */
     void forget() {
-        compared = false;
-        ahead = false;
+        content = Content.UNVERIFIED;
         watch.forget();
         settlement.restart();
     }
 
     /** The engine may have written something of its own, or what it holds beyond the history must be judged again. */
     void interrupted() {
-        compared = false;
-        ahead = false;
+        content = Content.UNVERIFIED;
         settlement.restart();
         watch.follows();
     }
@@ -244,7 +251,7 @@ final class FollowerState {
         state.originated().ifPresent(gtid -> plan.verify(gtid.text()));
         sync.makeUp();
         engine.follow(role.parts().relay().get(), follow.from());
-        compared = true;
+        content = Content.VERIFIED;
         pace.restart();
         role.trouble().isOver();
         watch.follows(state);
@@ -294,8 +301,7 @@ final class FollowerState {
             return true;
         }
         state.originated().ifPresent(last -> plan.ahead(last.text()));
-        compared = true;
-        ahead = true;
+        content = Content.AHEAD;
         checks.succeeded();
         role.trouble().is(beyond.what() + ": this node was the last leader and is appending it");
         log.warn(
@@ -315,7 +321,7 @@ final class FollowerState {
         String why = watch.stopped();
         if (watch.errant()) { // its commit waits for ever and keeps its locks; a restart rolls it back
             log.warn("{}: {}; restarting the engine", role.parts().own(), why);
-            compared = false;
+            content = Content.UNVERIFIED;
             watch.follows();
             role.runner().kill();
             return;
@@ -327,7 +333,7 @@ final class FollowerState {
         if (applierStops.isHopeless()) {
             rebuild.requestForApplier(seq, reason + REMEDY);
         }
-        compared = false;
+        content = Content.UNVERIFIED;
         watch.follows();
         if (!applierStops.isFirst()) { // something in the engine may be in the way, such as a stuck commit
             role.runner().kill();

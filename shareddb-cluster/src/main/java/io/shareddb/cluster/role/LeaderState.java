@@ -23,6 +23,14 @@ final class LeaderState {
     private static final Duration SOON = Duration.ofMillis(50);
     private static final int MAX_DOUBLINGS = 3;
 
+    /**
+     * A promotion or a term as leader that failed while this node remained the Raft leader.
+     *
+     * @param retryAtNanos the time until which leadership is offered to other nodes
+     * @param engineGeneration the engine process that failed
+     */
+    private record Failure(long term, long retryAtNanos, int engineGeneration) {}
+
     private final RoleContext role;
     private final LeadershipTransfer handOver;
     private final FollowerState following;
@@ -33,9 +41,7 @@ final class LeaderState {
     private long openingSinceNanos;
     private long capturedIndex;
     private long leadingSinceNanos;
-    private long failedTerm;
-    private long failedUntilNanos;
-    private int failedGeneration;
+    private @Nullable Failure lastFailure;
     private int openTimeouts; // since this node last became writable
 
     LeaderState(
@@ -76,9 +82,11 @@ final class LeaderState {
             handOver.giveAway(now, yields.get());
             return false;
         }
-        if (failedTerm == now.leadingTerm()) {
-            boolean anotherProcess = failedGeneration != role.runner().generation(); // it may do better
-            long left = anotherProcess ? 0 : failedUntilNanos - role.thread().nanoTime();
+        Failure failure = lastFailure;
+        if (failure != null && failure.term() == now.leadingTerm()) {
+            boolean anotherProcess = failure.engineGeneration() != role.runner().generation(); // it may do better
+            long left =
+                    anotherProcess ? 0 : failure.retryAtNanos() - role.thread().nanoTime();
             if (left > 0 && !handOver.candidates().isEmpty()) {
                 handOver.giveAway(now, role.trouble().text());
                 role.thread().schedule(Duration.ofNanos(left), role.wake());
@@ -154,7 +162,7 @@ final class LeaderState {
         role.trouble().isOver();
         following.arrived();
         handOver.leads();
-        failedTerm = 0;
+        lastFailure = null;
         openTimeouts = 0;
         grouping.restart();
         sync.restart();
@@ -254,9 +262,8 @@ final class LeaderState {
         rebuild.requestIfDiverged(former.captureLost());
         if (now.leadingTerm() == former.term()) {
             following.aheadInVain();
-            failedTerm = former.term();
-            failedUntilNanos = role.thread().nanoTime() + GIVE_AWAY.toNanos();
-            failedGeneration = role.runner().generation();
+            long retryAtNanos = role.thread().nanoTime() + GIVE_AWAY.toNanos();
+            lastFailure = new Failure(former.term(), retryAtNanos, role.runner().generation());
             boolean engineEnded = !role.runner().ready() || former.captureLost() != null || following.silent();
             Duration led = Duration.ofNanos(former.done() ? role.thread().nanoTime() - leadingSinceNanos : 0);
             handOver.failed(led, engineEnded);

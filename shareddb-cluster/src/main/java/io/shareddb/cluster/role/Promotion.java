@@ -29,6 +29,13 @@ final class Promotion {
         DONE
     }
 
+    /** The furthest change that was requested of the engine. A request that failed may still have taken effect. */
+    private enum EngineMode {
+        FOLLOWING,
+        DETACHED,
+        WRITABLE
+    }
+
     /** How long one step may keep the role from looking up. */
     private static final Duration SLICE = Duration.ofMillis(100);
 
@@ -40,8 +47,7 @@ final class Promotion {
     private final long startedNanos;
     private final boolean ahead;
     private Step next;
-    private boolean stopped;
-    private boolean opened;
+    private EngineMode engineMode;
     private @Nullable CaptureSession capture;
     private @Nullable CompletableFuture<Void> epoch;
     private volatile @Nullable Throwable captureLost;
@@ -57,7 +63,7 @@ final class Promotion {
         this.parts = parts;
         this.engine = engine;
         this.ahead = ahead;
-        this.stopped = ahead;
+        this.engineMode = ahead ? EngineMode.DETACHED : EngineMode.FOLLOWING;
         this.next = ahead ? Step.PREPARE : Step.AWAIT_APPLIED;
         this.startedNanos = startedNanos;
         this.wake = wake;
@@ -82,12 +88,12 @@ final class Promotion {
 
     /** The engine may not follow any more. */
     boolean stoppedFollowing() {
-        return stopped;
+        return engineMode != EngineMode.FOLLOWING;
     }
 
     /** Clients may have written to the engine. */
     boolean opened() {
-        return opened;
+        return engineMode == EngineMode.WRITABLE;
     }
 
     /** Why the capture ended by itself; null while it has not. */
@@ -110,7 +116,7 @@ final class Promotion {
                 }
             }
             case STOP_FOLLOWING -> {
-                stopped = true;
+                engineMode = EngineMode.DETACHED;
                 engine.stopFollowing();
                 next = Step.PREPARE;
             }
@@ -158,7 +164,7 @@ final class Promotion {
             }
             case OPEN_FOR_WRITES -> {
                 parts.clients().beforeWrites(parts.engine());
-                opened = true;
+                engineMode = EngineMode.WRITABLE;
                 engine.openForWrites();
                 next = Step.DONE;
             }

@@ -8,6 +8,7 @@ import io.shareddb.log.archive.TransactionArchive;
 import io.shareddb.log.position.Gtid;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +33,7 @@ public final class EngineWatch {
     private AppliedSeq appliedSeq;
     private volatile Progress progress = Progress.NONE;
     private boolean asking;
-    private boolean unanswered;
-    private long unansweredSinceNanos;
+    private OptionalLong unansweredSinceNanos = OptionalLong.empty();
     private int followed; // counts; what was seen of an earlier follow does not count
     private int idleLooks;
     private @Nullable String stopped;
@@ -96,14 +96,15 @@ public final class EngineWatch {
      * either.
      */
     public boolean silent(Duration limit) {
-        return unanswered && thread.nanoTime() - unansweredSinceNanos > limit.toNanos();
+        return unansweredSinceNanos.isPresent()
+                && thread.nanoTime() - unansweredSinceNanos.getAsLong() > limit.toNanos();
     }
 
     /** Another process: what the former was asked does not matter any more, and this one may hold less than it did. */
     public void forget() {
         follows();
         asking = false;
-        unanswered = false;
+        unansweredSinceNanos = OptionalLong.empty();
         appliedSeq = new AppliedSeq(archive);
         progress = Progress.NONE;
     }
@@ -120,9 +121,8 @@ public final class EngineWatch {
             return;
         }
         asking = true;
-        if (!unanswered) {
-            unanswered = true;
-            unansweredSinceNanos = thread.nanoTime();
+        if (unansweredSinceNanos.isEmpty()) {
+            unansweredSinceNanos = OptionalLong.of(thread.nanoTime());
         }
         int mine = followed;
         long nowMillis = thread.currentTimeMillis();
@@ -140,7 +140,7 @@ public final class EngineWatch {
                     if (seen == null) {
                         log.debug("the engine did not say how it is: {}", String.valueOf(failure));
                     } else {
-                        unanswered = false;
+                        unansweredSinceNanos = OptionalLong.empty();
                         stalled = false;
                         if (following) {
                             if (seen.progress().seq() != progress.seq()

@@ -24,6 +24,16 @@ public final class CommitHorizonCheck {
     private static final Duration RETRY = Duration.ofMillis(100);
     private static final Duration ANSWER = Duration.ofSeconds(1); // so old may be what a status says when it comes
 
+    /** The progress of the read barrier in the current round. */
+    private sealed interface Barrier {}
+
+    private record NotRequested() implements Barrier {}
+
+    private record Requested() implements Barrier {}
+
+    /** The leader's answer. The history is complete once this node has applied {@code logIndex}. */
+    private record Answered(long logIndex) implements Barrier {}
+
     private final NodeId own;
     private final ReplicatedLog log;
     private final TransactionArchive archive;
@@ -31,8 +41,7 @@ public final class CommitHorizonCheck {
     private final RoleExecutor thread;
     private final Runnable wake;
     private long round; // answers to an earlier round do not count
-    private boolean asking;
-    private long barrierIndex = -1; // -1: not answered
+    private Barrier barrier = new NotRequested();
     private long restartNanos;
 
     /** @param peers what others said last */
@@ -55,8 +64,7 @@ public final class CommitHorizonCheck {
     /** The engine may have written something since the last time. */
     public void restart() {
         round++;
-        asking = false;
-        barrierIndex = -1;
+        barrier = new NotRequested();
         restartNanos = thread.nanoTime();
     }
 
@@ -66,15 +74,15 @@ public final class CommitHorizonCheck {
         if (leads || hasWhatTheLeaderHad(state)) {
             return true;
         }
-        if (barrierIndex >= 0) {
-            if (state.appliedIndex() >= barrierIndex) {
+        if (barrier instanceof Answered answer) {
+            if (state.appliedIndex() >= answer.logIndex()) {
                 return true;
             }
             thread.schedule(RETRY, wake);
             return false;
         }
-        if (!asking) {
-            asking = true;
+        if (barrier instanceof NotRequested) {
+            barrier = new Requested();
             long asked = round;
             log.readBarrier().whenComplete((index, failure) -> thread.execute(() -> answered(asked, index, failure)));
         }
@@ -102,11 +110,11 @@ public final class CommitHorizonCheck {
         if (asked != round) {
             return;
         }
-        asking = false;
         if (failure == null && index != null) {
-            barrierIndex = index;
+            barrier = new Answered(index);
             wake.run();
         } else {
+            barrier = new NotRequested();
             thread.schedule(RETRY, wake);
         }
     }

@@ -2,7 +2,6 @@ package io.shareddb.cluster.role.tuning;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether an engine that is behind catches up faster with one applier or with several, and says which it is
@@ -28,22 +27,30 @@ public final class ParallelApplyTuner {
     /** For how long what a comparison has shown is believed. */
     private static final Duration KEPT = Duration.ofMinutes(3);
 
+    /** The progress of the comparison between serial and parallel apply. */
+    private sealed interface Phase {}
+
+    /** No measurement is running. */
+    private record Idle() implements Phase {}
+
+    /** The rate of the current mode is being measured. */
+    private record Measuring(long sinceNanos, long sinceSeq) implements Phase {}
+
+    /** Both modes were measured, and the faster one is in use. */
+    private record Decided(long atNanos) implements Phase {}
+
     private boolean parallel;
-    private boolean measuring;
-    private long sinceNanos;
-    private long sinceSeq;
+    private Phase phase = new Idle();
     private double othersRate; // of the other way, transactions per second; 0: it had no trial
-    private @Nullable Long decidedAtNanos;
 
     /** The engine follows from now on, with one applier. */
     public void restart() {
         parallel = false;
-        decidedAtNanos = null;
         forgetTrial();
     }
 
     private void forgetTrial() {
-        measuring = false;
+        phase = new Idle();
         othersRate = 0;
     }
 
@@ -54,38 +61,32 @@ public final class ParallelApplyTuner {
      * @return true if it is to apply in parallel from now on, false if not, empty if all stays as it is
      */
     public Optional<Boolean> look(long nowNanos, long committed, long applied) {
-        Long decided = decidedAtNanos;
-        if (decided != null) {
-            if (nowNanos - decided < KEPT.toNanos()) {
-                return Optional.empty();
-            }
-            decidedAtNanos = null;
+        if (phase instanceof Decided decided && nowNanos - decided.atNanos() < KEPT.toNanos()) {
+            return Optional.empty();
         }
         if (committed - applied < BEHIND) {
             forgetTrial();
             return parallel ? Optional.of(change()) : Optional.empty();
         }
-        if (!measuring) {
-            measuring = true;
-            sinceNanos = nowNanos;
-            sinceSeq = applied;
+        if (!(phase instanceof Measuring trial)) {
+            phase = new Measuring(nowNanos, applied);
             return Optional.empty();
         }
-        if (nowNanos - sinceNanos < TRIAL.toNanos()) {
+        if (nowNanos - trial.sinceNanos() < TRIAL.toNanos()) {
             return Optional.empty();
         }
-        measuring = false;
-        if (applied - sinceSeq < ENOUGH) {
+        phase = new Idle();
+        if (applied - trial.sinceSeq() < ENOUGH) {
             return Optional.empty();
         }
-        double rate = (applied - sinceSeq) * 1e9 / (nowNanos - sinceNanos);
+        double rate = (applied - trial.sinceSeq()) * 1e9 / (nowNanos - trial.sinceNanos());
         if (othersRate == 0) {
             othersRate = rate;
             return Optional.of(change());
         }
         boolean worse = rate < othersRate;
         othersRate = 0;
-        decidedAtNanos = nowNanos;
+        phase = new Decided(nowNanos);
         return worse ? Optional.of(change()) : Optional.empty();
     }
 
