@@ -1,6 +1,16 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.role.AppliedSeq.Progress;
+import io.shareddb.cluster.role.health.AppliedSeq.Progress;
+import io.shareddb.cluster.role.health.ApplierCrashes;
+import io.shareddb.cluster.role.health.EngineWatch;
+import io.shareddb.cluster.role.loop.BackOff;
+import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.cluster.role.reconcile.Adoption;
+import io.shareddb.cluster.role.reconcile.CommitHorizonCheck;
+import io.shareddb.cluster.role.reconcile.Reconciler;
+import io.shareddb.cluster.role.reconcile.RolePlan;
+import io.shareddb.cluster.role.reconcile.Verdict;
+import io.shareddb.cluster.role.tuning.ParallelApplyTuner;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineState;
@@ -26,21 +36,29 @@ final class FollowerState {
             ". The node reseeds itself; keep the leader running until this node follows again,"
                     + " and do not repeat that statement";
 
+    /** The known relation between the engine's data and the history. */
+    private enum Content {
+        /** The data has not been compared since the engine last started, led or stopped applying. */
+        UNVERIFIED,
+        /** The data is a prefix of the history. */
+        VERIFIED,
+        /** The data continues beyond the history. The engine cannot follow, so it must lead or be compared again. */
+        AHEAD
+    }
+
     private final RoleContext role;
     private final RolePlan plan;
     private final CommitHorizonCheck settlement;
-    private final Adoption adoption;
     private final LeadershipTransfer handOver;
     private final Rebuild rebuild;
     private final LeaderSync sync;
     private final EngineWatch watch;
-    private final PositionCheck check;
+    private final Reconciler reconciler;
     private final BackOff checks;
     private final ApplierStops applierStops = new ApplierStops();
     private final ParallelApplyTuner pace = new ParallelApplyTuner();
     private final ApplierCrashes crashes;
-    private boolean compared;
-    private boolean ahead;
+    private Content content = Content.UNVERIFIED;
     private int aheadInVain;
 
     FollowerState(
@@ -54,38 +72,44 @@ final class FollowerState {
         this.role = role;
         this.plan = plan;
         this.settlement = settlement;
-        this.adoption = adoption;
         this.handOver = handOver;
         this.rebuild = rebuild;
         this.sync = sync;
         this.watch = new EngineWatch(role.thread(), role.parts().archive());
-        this.check = new PositionCheck(
-                role.parts().own(), role.parts().archive(), role.settings().replayLimit());
+        RoleParts parts = role.parts();
+        this.reconciler = new Reconciler(
+                parts.own(),
+                parts.engine(),
+                parts.archive(),
+                role.settings().replayLimit(),
+                plan,
+                settlement,
+                adoption);
         this.checks = role.backOff();
         this.crashes = new ApplierCrashes(role.thread());
     }
 
     /** Its content was found to belong to the history, and nothing happened to it since. */
     boolean compared() {
-        return compared;
+        return content != Content.UNVERIFIED;
     }
 
     /** It holds more than the history, and cannot follow: it must lead first, or be judged again. */
     boolean ahead() {
-        return ahead;
+        return content == Content.AHEAD;
     }
 
     /** It was to lead, could have gone on, and failed. */
     void aheadInVain() {
-        aheadInVain += ahead ? 1 : 0;
+        aheadInVain += ahead() ? 1 : 0;
     }
 
     /** What it held beyond is in the history now: it leads. */
     void arrived() {
-        if (ahead) {
+        if (ahead()) {
             plan.ahead(null);
+            content = Content.VERIFIED;
         }
-        ahead = false;
         aheadInVain = 0;
     }
 
@@ -106,7 +130,7 @@ final class FollowerState {
 
     /** Tells whether the applier has work, but has finished none for a long time. */
     boolean stalled() {
-        return compared && watch.stalled();
+        return compared() && watch.stalled();
     }
 
     String stall() {
@@ -136,12 +160,12 @@ final class FollowerState {
      * @param answers runs when the engine has answered
      */
     void look(boolean following, Runnable answers) {
-        watch.look(role.runner().engine(), following && !ahead, answers, role.wake());
+        watch.look(role.runner().engine(), following && !ahead(), answers, role.wake());
     }
 
     /** Its applier works, and there is an answer how far it is: it gets as many hands as serve it best. */
     void keepUp() {
-        if (ahead || watch.stopped() != null) {
+        if (ahead() || watch.stopped() != null) {
             return;
         }
         long applied = watch.progress().seq();
@@ -165,16 +189,14 @@ final class FollowerState {
 
     /** Another process runs, or none. */
     void forget() {
-        compared = false;
-        ahead = false;
+        content = Content.UNVERIFIED;
         watch.forget();
         settlement.restart();
     }
 
     /** The engine may have written something of its own, or what it holds beyond the history must be judged again. */
     void interrupted() {
-        compared = false;
-        ahead = false;
+        content = Content.UNVERIFIED;
         settlement.restart();
         watch.follows();
     }
@@ -208,16 +230,7 @@ final class FollowerState {
     private boolean compare(RoleInputs.Snapshot now) {
         Engine engine = role.runner().engine();
         EngineState state = engine.state();
-        boolean settled = settlement.settled(now.leads());
-        Verdict verdict = adoption.judge(state, settled)
-                .orElseGet(() -> check.judge(
-                        role.parts().engine().family(),
-                        state,
-                        role.runner().madeAnew(),
-                        plan.verified(),
-                        plan.ahead(),
-                        settled,
-                        now.leads()));
+        Verdict verdict = reconciler.reconcile(state, role.runner().madeAnew(), now.leads());
         if (verdict instanceof Verdict.Wait wait) {
             role.trouble().is(wait.reason());
             handOver.giveAway(now, wait.reason());
@@ -237,7 +250,7 @@ final class FollowerState {
         state.originated().ifPresent(gtid -> plan.verify(gtid.text()));
         sync.makeUp();
         engine.follow(role.parts().relay().get(), follow.from());
-        compared = true;
+        content = Content.VERIFIED;
         pace.restart();
         role.trouble().isOver();
         watch.follows(state);
@@ -287,8 +300,7 @@ final class FollowerState {
             return true;
         }
         state.originated().ifPresent(last -> plan.ahead(last.text()));
-        compared = true;
-        ahead = true;
+        content = Content.AHEAD;
         checks.succeeded();
         role.trouble().is(beyond.what() + ": this node was the last leader and is appending it");
         log.warn(
@@ -308,7 +320,7 @@ final class FollowerState {
         String why = watch.stopped();
         if (watch.errant()) { // its commit waits for ever and keeps its locks; a restart rolls it back
             log.warn("{}: {}; restarting the engine", role.parts().own(), why);
-            compared = false;
+            content = Content.UNVERIFIED;
             watch.follows();
             role.runner().kill();
             return;
@@ -320,7 +332,7 @@ final class FollowerState {
         if (applierStops.isHopeless()) {
             rebuild.requestForApplier(seq, reason + REMEDY);
         }
-        compared = false;
+        content = Content.UNVERIFIED;
         watch.follows();
         if (!applierStops.isFirst()) { // something in the engine may be in the way, such as a stuck commit
             role.runner().kill();
@@ -334,6 +346,30 @@ final class FollowerState {
                     role.parts().own(),
                     FailureText.of(e));
             role.runner().kill();
+        }
+    }
+
+    /** Counts how often the applier stopped without getting any further in between. */
+    private static final class ApplierStops {
+        private static final int PATIENCE = 2;
+
+        private int times;
+        private long lastSeq = -1;
+
+        /** Records a stop after {@code seq}, and returns the number of consecutive stops. */
+        int count(long seq) {
+            times = seq > lastSeq || times > PATIENCE ? 1 : times + 1;
+            lastSeq = seq;
+            return times;
+        }
+
+        boolean isFirst() {
+            return times == 1;
+        }
+
+        /** Nothing but a fresh copy will help. */
+        boolean isHopeless() {
+            return times > PATIENCE;
         }
     }
 }

@@ -1,6 +1,7 @@
-package io.shareddb.cluster.role;
+package io.shareddb.cluster.role.reconcile;
 
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.log.LogState;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.ReplicatedLog;
@@ -19,9 +20,19 @@ import org.jspecify.annotations.Nullable;
  * leader knew to be committed afterwards: what the engine applied may be of the present epoch, and a node that was
  * started again knows less than before of what is committed.
  */
-final class CommitHorizonCheck {
+public final class CommitHorizonCheck {
     private static final Duration RETRY = Duration.ofMillis(100);
     private static final Duration ANSWER = Duration.ofSeconds(1); // so old may be what a status says when it comes
+
+    /** The progress of the read barrier in the current round. */
+    private sealed interface Barrier {}
+
+    private record NotRequested() implements Barrier {}
+
+    private record Requested() implements Barrier {}
+
+    /** The leader's answer. The history is complete once this node has applied {@code logIndex}. */
+    private record Answered(long logIndex) implements Barrier {}
 
     private final NodeId own;
     private final ReplicatedLog log;
@@ -30,12 +41,11 @@ final class CommitHorizonCheck {
     private final RoleExecutor thread;
     private final Runnable wake;
     private long round; // answers to an earlier round do not count
-    private boolean asking;
-    private long barrierIndex = -1; // -1: not answered
+    private Barrier barrier = new NotRequested();
     private long restartNanos;
 
     /** @param peers what others said last */
-    CommitHorizonCheck(
+    public CommitHorizonCheck(
             NodeId own,
             ReplicatedLog log,
             TransactionArchive archive,
@@ -52,28 +62,27 @@ final class CommitHorizonCheck {
     }
 
     /** The engine may have written something since the last time. */
-    void restart() {
+    public void restart() {
         round++;
-        asking = false;
-        barrierIndex = -1;
+        barrier = new NotRequested();
         restartNanos = thread.nanoTime();
     }
 
     /** Whether it is known; asks the leader if not, and wakes the role when there is an answer. */
-    boolean settled(boolean leads) {
+    public boolean settled(boolean leads) {
         LogState state = log.state();
         if (leads || hasWhatTheLeaderHad(state)) {
             return true;
         }
-        if (barrierIndex >= 0) {
-            if (state.appliedIndex() >= barrierIndex) {
+        if (barrier instanceof Answered answer) {
+            if (state.appliedIndex() >= answer.logIndex()) {
                 return true;
             }
             thread.schedule(RETRY, wake);
             return false;
         }
-        if (!asking) {
-            asking = true;
+        if (barrier instanceof NotRequested) {
+            barrier = new Requested();
             long asked = round;
             log.readBarrier().whenComplete((index, failure) -> thread.execute(() -> answered(asked, index, failure)));
         }
@@ -101,11 +110,11 @@ final class CommitHorizonCheck {
         if (asked != round) {
             return;
         }
-        asking = false;
         if (failure == null && index != null) {
-            barrierIndex = index;
+            barrier = new Answered(index);
             wake.run();
         } else {
+            barrier = new NotRequested();
             thread.schedule(RETRY, wake);
         }
     }
