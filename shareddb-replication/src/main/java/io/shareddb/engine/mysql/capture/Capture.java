@@ -55,6 +55,7 @@ public final class Capture implements AutoCloseable {
     private final ReconnectPolicy reconnect = new ReconnectPolicy();
     private @Nullable EnginePosition captured;
     private long capturedCount;
+    private long connectionCount;
     private boolean ended;
 
     // Written on the event loop.
@@ -174,8 +175,9 @@ public final class Capture implements AutoCloseable {
         }
         engineVersion = session.greeting().serverVersion();
         CaptureDialect dialect = config.family().capture();
-        CaptureStream stream =
-                new CaptureStream(new Incoming(), channel, dialect.framer(from), config.clock(), timings);
+        connectionCount++;
+        CaptureStream stream = new CaptureStream(
+                connectionCount, new Incoming(), channel, dialect.framer(from), config.clock(), timings);
         current = stream;
         CaptureDialect.Request request = new CaptureDialect.Request(from, CaptureConfig.REPLICA_ID, config.heartbeat());
         channel.pipeline().addLast(new CaptureSetup(dialect, request, stream));
@@ -287,8 +289,8 @@ public final class Capture implements AutoCloseable {
             CaptureStream stream = current;
             for (int i = transactions.size() - 1; i >= 0; i--) {
                 CapturedTransaction newest = transactions.get(i);
-                if (newest.wanted() && newest.stream() == stream) {
-                    newest.stream().acknowledge(newest.end(), now);
+                if (newest.wanted() && stream != null && newest.connection() == stream.connection()) {
+                    stream.acknowledge(newest.end(), now);
                     break;
                 }
             }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
 final class CaptureStream extends ChannelInboundHandlerAdapter implements EventSink {
+    private final long connection;
     private final Owner owner;
     private final Channel channel;
     private final TransactionFramer framer;
@@ -59,13 +60,25 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
         void onClosed(CaptureStream stream, Throwable cause);
     }
 
-    CaptureStream(Owner owner, Channel channel, TransactionFramer framer, Clock clock, StageTimings timings) {
+    CaptureStream(
+            long connection,
+            Owner owner,
+            Channel channel,
+            TransactionFramer framer,
+            Clock clock,
+            StageTimings timings) {
+        this.connection = connection;
         this.owner = owner;
         this.channel = channel;
         this.framer = framer;
         this.clock = clock;
         this.timings = timings;
         this.assembler = new TransactionAssembler(this::hand);
+    }
+
+    /** Returns the number of this connection, which is unique within one capture. Any thread. */
+    long connection() {
+        return connection;
     }
 
     StreamDecoder decoder() {
@@ -150,7 +163,7 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
             case END -> {
                 assembler.endEvent();
                 assembler.endTransaction(new CapturedTransaction(
-                        this, framer.gtid(), offset.place(), acknowledge, beginNanos, System.nanoTime()));
+                        connection, framer.gtid(), offset.place(), acknowledge, beginNanos, System.nanoTime()));
             }
             case ROTATE, START, SKIP -> {}
         }

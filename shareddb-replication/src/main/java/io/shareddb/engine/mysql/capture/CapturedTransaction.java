@@ -5,7 +5,7 @@ import io.shareddb.log.position.Gtid;
 /**
  * A transaction on its way into the log.
  *
- * @param stream the connection that it came from
+ * @param connection the number of the connection that delivered the transaction
  * @param gtid its identity
  * @param end where it ends in the engine's binlog
  * @param wanted the engine waits for the acknowledgement
@@ -13,4 +13,4 @@ import io.shareddb.log.position.Gtid;
  * @param completeNanos when its last event came
  */
 record CapturedTransaction(
-        CaptureStream stream, Gtid gtid, BinlogPlace end, boolean wanted, long beginNanos, long completeNanos) {}
+        long connection, Gtid gtid, BinlogPlace end, boolean wanted, long beginNanos, long completeNanos) {}

@@ -30,7 +30,7 @@ final class DataDirectory {
         this.path = path.toAbsolutePath();
         this.cache = cache.toAbsolutePath();
         this.binaries = binaries;
-        this.program = binaries.product().program();
+        this.program = EngineProgram.of(binaries.product());
     }
 
     Path path() {
@@ -104,7 +104,8 @@ final class DataDirectory {
 
     private void checkContent() throws IOException {
         if (!program.isData(path)) {
-            throw new BrokenEngineException(path + " is neither empty nor a " + program.product() + " data directory");
+            throw new BrokenEngineException(
+                    path + " is neither empty nor a " + binaries.product().displayName() + " data directory");
         }
         if (!Files.isWritable(path)) {
             throw new EngineException(path + " is not writable");
@@ -116,8 +117,8 @@ final class DataDirectory {
         EngineVersion data = written.get();
         if (!data.sameSeries(binaries.version())) {
             throw new EngineException(
-                    "data of " + program.product() + " " + data + " in " + path + " cannot be used by "
-                            + program.product() + " "
+                    "data of " + binaries.product().displayName() + " " + data + " in " + path + " cannot be used by "
+                            + binaries.product().displayName() + " "
                             + binaries.version()
                             + (data.compareTo(binaries.version()) > 0
                                     ? " (expected: the same series; an engine cannot be downgraded)"

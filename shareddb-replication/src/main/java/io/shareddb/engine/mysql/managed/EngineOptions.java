@@ -21,9 +21,10 @@ final class EngineOptions {
 
     private EngineOptions() {}
 
-    static List<String> of(ManagedEngineConfig config, Path data, Path initFile) {
-        EngineBinaries binaries = config.binaries();
-        List<String> all = new ArrayList<>(binaries.command());
+    /** Returns the command line, in which {@code productOptions} precede the options of the user. */
+    static List<String> of(ManagedEngineConfig config, List<String> productOptions, Path data, Path initFile) {
+
+        List<String> all = new ArrayList<>(config.binaries().command());
         runAsOwner(all);
         all.addAll(List.of(
                 dataOption(data),
@@ -57,7 +58,7 @@ final class EngineOptions {
                 "--innodb-flush-log-at-trx-commit=2",
                 "--relay-log=relay",
                 "--relay-log-recovery=1"));
-        all.addAll(binaries.product().program().options(binaries));
+        all.addAll(productOptions);
         all.addAll(config.options());
         return all;
     }

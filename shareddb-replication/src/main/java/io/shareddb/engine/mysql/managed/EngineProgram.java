@@ -13,8 +13,12 @@ import java.util.function.Supplier;
 
 /** What differs between kinds of engines that are run here. Stateless. */
 interface EngineProgram {
-    /** For people. */
-    String product();
+    static EngineProgram of(EngineBinaries.Product product) {
+        return switch (product) {
+            case MARIADB -> new MariaDbProgram();
+            case MYSQL -> new MySqlProgram();
+        };
+    }
 
     MySqlFlavor family();
 

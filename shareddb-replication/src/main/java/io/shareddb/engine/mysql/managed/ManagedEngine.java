@@ -86,7 +86,7 @@ public final class ManagedEngine implements EngineProcess {
 
     public ManagedEngine(ManagedEngineConfig config) {
         this.config = config;
-        this.program = config.binaries().product().program();
+        this.program = EngineProgram.of(config.binaries().product());
         this.family = program.family();
         this.committed = () -> family.position("");
         this.data = new DataDirectory(config.directory().resolve("data"), config.cache(), config.binaries());
@@ -104,7 +104,7 @@ public final class ManagedEngine implements EngineProcess {
     /** All kinds of engines that can be run. */
     public static List<MySqlFlavor> families() {
         return Stream.of(EngineBinaries.Product.values())
-                .map(product -> product.program().family())
+                .map(product -> EngineProgram.of(product).family())
                 .toList();
     }
 
@@ -150,7 +150,7 @@ public final class ManagedEngine implements EngineProcess {
         }
         log.info(
                 "engine started: product={} version={} pid={} port={} initialized={} millis={}",
-                program.product(),
+                config.binaries().product().displayName(),
                 config.binaries().version(),
                 pid(),
                 config.port(),
@@ -178,7 +178,8 @@ public final class ManagedEngine implements EngineProcess {
         process = EngineFiles.checked("cannot start " + config.binaries().server(), () -> {
             EngineLog.rotate(logFile);
             Accounts.writePrivately(initFile, program.accounts(operator, config.clients(), makeAccounts));
-            Process started = new ProcessBuilder(EngineOptions.of(config, data.path(), initFile))
+            List<String> command = EngineOptions.of(config, program.options(config.binaries()), data.path(), initFile);
+            Process started = new ProcessBuilder(command)
                     .directory(directory.toFile())
                     .redirectInput(new java.io.File("/dev/null"))
                     .redirectErrorStream(true)

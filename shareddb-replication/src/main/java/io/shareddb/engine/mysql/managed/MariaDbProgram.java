@@ -20,11 +20,6 @@ final class MariaDbProgram implements EngineProgram {
     private static final List<String> VERSION_FILES = List.of("mariadb_upgrade_info", "mysql_upgrade_info");
 
     @Override
-    public String product() {
-        return "MariaDB";
-    }
-
-    @Override
     public MySqlFlavor family() {
         return new MariaDbFamily();
     }

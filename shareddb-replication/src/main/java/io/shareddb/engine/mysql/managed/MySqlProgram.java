@@ -31,11 +31,6 @@ final class MySqlProgram implements EngineProgram {
     private static final String IDENTITY = "auto.cnf";
 
     @Override
-    public String product() {
-        return "MySQL";
-    }
-
-    @Override
     public MySqlFlavor family() {
         return new MySqlFamily();
     }

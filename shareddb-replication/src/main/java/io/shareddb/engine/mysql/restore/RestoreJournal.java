@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * @param engine the leader's
  */
 record RestoreJournal(BulkConnection session, EngineAccess engine) {
-    static final String DATABASE = "shareddb";
-    static final String TABLE = DATABASE + ".restore_steps";
+
+    static final String TABLE = RestoreDatabases.JOURNAL + ".restore_steps";
 
     private static final Logger log = LoggerFactory.getLogger(RestoreJournal.class);
     private static final int PATIENCE_SECONDS = 15;
@@ -61,7 +61,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
 
     void create() throws IOException {
         if (count(engine) < 0) {
-            session.execute("CREATE DATABASE IF NOT EXISTS " + DATABASE);
+            session.execute("CREATE DATABASE IF NOT EXISTS " + RestoreDatabases.JOURNAL);
             session.execute("CREATE TABLE IF NOT EXISTS " + TABLE + " (number BIGINT AUTO_INCREMENT PRIMARY KEY,"
                     + " db BLOB NOT NULL, settings BLOB NOT NULL, statement LONGBLOB NOT NULL) ENGINE=InnoDB");
         }
@@ -99,8 +99,9 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
         session.execute("SET lock_wait_timeout=" + PATIENCE_SECONDS);
         for (List<@Nullable String> row : session.rows("SELECT * FROM " + TABLE + " ORDER BY number FOR UPDATE")) {
             String sql = String.valueOf(row.get(3));
-            if (!failures.isEmpty() && sql.startsWith(Staging.DROP)) {
-                failures.add("the staged tables remain in " + Staging.PREFIX + sql.substring(Staging.DROP.length()));
+            if (!failures.isEmpty() && sql.startsWith(RestoreDatabases.DROP_STAGING)) {
+                failures.add("the staged tables remain in " + RestoreDatabases.STAGING_PREFIX
+                        + sql.substring(RestoreDatabases.DROP_STAGING.length()));
                 continue;
             }
             try {
@@ -113,7 +114,8 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
                 if (!repeated || !ALREADY_DONE.contains(e.errorCode())) {
                     failures.add(String.valueOf(e.getMessage()));
                     // A staged table may be the only copy now, so no leader may drop it.
-                    session.execute("DELETE FROM " + TABLE + " WHERE LOCATE('" + Staging.DROP + "', statement) = 1");
+                    session.execute("DELETE FROM " + TABLE + " WHERE LOCATE('" + RestoreDatabases.DROP_STAGING
+                            + "', statement) = 1");
                 }
             }
             repeated = false;
@@ -124,7 +126,9 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
         return failures;
     }
 
-    /** Nobody can write until the steps are done, so an idle reader must not hold one up. Engines do not tell who does. */
+    /**
+     * Nobody can write until the steps are done, so an idle reader must not hold one up. Engines do not tell who does.
+     */
     private void insist(RestoreStep step) throws IOException {
         try {
             step.execute(session);

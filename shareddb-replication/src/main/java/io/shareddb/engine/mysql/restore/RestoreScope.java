@@ -11,7 +11,7 @@ import java.util.List;
  */
 public record RestoreScope(List<String> only, boolean exact) {
     boolean hasDatabase(String database) {
-        return !database.equals(RestoreJournal.DATABASE) && !database.startsWith(Staging.PREFIX);
+        return !RestoreDatabases.contains(database);
     }
 
     boolean has(SchemaObject object) {

@@ -16,12 +16,12 @@ import java.io.IOException;
  */
 record RestoreStep(String database, String settings, String sql) {
     static RestoreStep of(String sql) {
-        return new RestoreStep(RestoreJournal.DATABASE, Schema.SETTINGS, sql);
+        return new RestoreStep(RestoreDatabases.JOURNAL, Schema.SETTINGS, sql);
     }
 
     static RestoreStep drop(SchemaObject object) {
         boolean oracle = object.kind().keyword().startsWith("PACKAGE");
-        return new RestoreStep(RestoreJournal.DATABASE, oracle ? object.settings() : Schema.SETTINGS, object.drop());
+        return new RestoreStep(RestoreDatabases.JOURNAL, oracle ? object.settings() : Schema.SETTINGS, object.drop());
     }
 
     static RestoreStep create(SchemaObject object) {

@@ -25,10 +25,6 @@ import java.util.stream.Stream;
  * its copies, so that tables and constraints keep their names. Foreign keys are added after the rename. One thread.
  */
 final class Staging {
-    static final String PREFIX = "shareddb_restore_";
-
-    /** The beginning of the step that drops a database of staged tables. */
-    static final String DROP = "DROP DATABASE IF EXISTS " + PREFIX;
 
     private static final Pattern FOREIGN_KEY = Pattern.compile(",\\n  (CONSTRAINT `.*` FOREIGN KEY .*[^,\\n])");
 
@@ -77,7 +73,8 @@ final class Staging {
     private void copy(SchemaObject table, TableCopy rows) throws IOException {
         String database = databases.get(table.database());
         if (database == null) {
-            database = PREFIX + UUID.randomUUID().toString().substring(0, 8);
+            database = RestoreDatabases.STAGING_PREFIX
+                    + UUID.randomUUID().toString().substring(0, 8);
             journal.addUndo(List.of(drop(database)));
             session.execute("CREATE DATABASE " + database);
             databases.put(table.database(), database);

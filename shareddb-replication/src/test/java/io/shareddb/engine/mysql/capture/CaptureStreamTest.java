@@ -54,6 +54,7 @@ class CaptureStreamTest {
     private static boolean readsAfterATransaction(boolean roomAfter) {
         EmbeddedChannel channel = new EmbeddedChannel();
         CaptureStream stream = new CaptureStream(
+                1,
                 new Full(roomAfter),
                 channel,
                 FAMILY.capture().framer(FAMILY.position("0-1-4")),

@@ -5,18 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.shareddb.engine.mysql.flavor.mariadb.MariaDbFamily;
 import io.shareddb.log.archive.Fragment;
 import io.shareddb.protocol.binlog.EventHeader;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.zip.CRC32;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class TransactionAssemblerTest {
@@ -55,14 +51,8 @@ class TransactionAssemblerTest {
     }
 
     private void end() {
-        CaptureStream stream = new CaptureStream(
-                new NoOwner(),
-                new EmbeddedChannel(),
-                FAMILY.capture().framer(FAMILY.position("")),
-                Clock.systemUTC(),
-                new StageTimings());
-        assembler.endTransaction(
-                new CapturedTransaction(stream, FAMILY.gtid("0-1-5"), new BinlogPlace("f", 4), true, 0, 0));
+
+        assembler.endTransaction(new CapturedTransaction(1, FAMILY.gtid("0-1-5"), new BinlogPlace("f", 4), true, 0, 0));
     }
 
     private byte[] content() {
@@ -125,29 +115,5 @@ class TransactionAssemblerTest {
         end();
         assertThat(fragments).hasSize(1);
         assertThat(content()).isEqualTo(ByteBufUtil.getBytes(again));
-    }
-
-    private static final class NoOwner implements CaptureStream.Owner {
-        @Override
-        public void onFormat(CaptureStream stream, ByteBuffer format) {}
-
-        @Override
-        public void onStart(CaptureStream stream, BinlogPlace place) {}
-
-        @Override
-        public boolean onFragment(CaptureStream stream, Fragment fragment, @Nullable CapturedTransaction ticket) {
-            return true;
-        }
-
-        @Override
-        public boolean hasRoom(CaptureStream stream) {
-            return true;
-        }
-
-        @Override
-        public void onPause() {}
-
-        @Override
-        public void onClosed(CaptureStream stream, Throwable cause) {}
     }
 }

@@ -16,7 +16,7 @@ class RestoreJournalIT {
 
     @Test
     void stagedTableSurvivesAFailedRename(@TempDir Path directory) throws Exception {
-        String staging = Staging.PREFIX + "0";
+        String staging = RestoreDatabases.STAGING_PREFIX + "0";
         try (TestEngine engine = TestEngine.started(directory);
                 BulkConnection session = BulkConnection.open(engine.process().access())) {
             engine.execute(
@@ -29,7 +29,7 @@ class RestoreJournalIT {
             journal.create();
             journal.addUndo(List.of(
                     RestoreStep.of("RENAME TABLE " + staging + ".t TO `" + "x".repeat(65) + "`"),
-                    RestoreStep.of(Staging.DROP + "0")));
+                    RestoreStep.of(RestoreDatabases.DROP_STAGING + "0")));
 
             assertThat(journal.execute(true)).hasSize(2).last().asString().contains("remain in " + staging);
             assertThat(engine.value("SELECT id FROM " + staging + ".t")).isEqualTo("1");

@@ -20,7 +20,6 @@ import io.shareddb.log.position.Gtid;
 
 /** MariaDB 10.6 and newer. */
 public final class MariaDbFamily implements MySqlFlavor {
-    static final String NAME = "mariadb";
 
     private static final AccountDialect ACCOUNTS = new MariaDbAccountDialect();
     private static final ActivityDialect ACTIVITY = new ActivityReader(
@@ -33,7 +32,7 @@ public final class MariaDbFamily implements MySqlFlavor {
 
     @Override
     public String name() {
-        return NAME;
+        return MariaDbPosition.FAMILY;
     }
 
     @Override

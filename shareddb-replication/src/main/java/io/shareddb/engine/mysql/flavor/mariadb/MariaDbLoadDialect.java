@@ -14,7 +14,7 @@ final class MariaDbLoadDialect implements LoadDialect {
 
     @Override
     public String family() {
-        return MariaDbFamily.NAME;
+        return MariaDbPosition.FAMILY;
     }
 
     @Override

@@ -10,6 +10,9 @@ import java.util.Optional;
  * @param last empty before the first transaction
  */
 public record MariaDbPosition(Optional<MariaDbGtid> last) implements EnginePosition {
+    /** The name of the engine family, which is stored with a position in the log and in snapshots. */
+    static final String FAMILY = "mariadb";
+
     static final MariaDbPosition EMPTY = new MariaDbPosition(Optional.empty());
 
     static MariaDbPosition parse(String text) {

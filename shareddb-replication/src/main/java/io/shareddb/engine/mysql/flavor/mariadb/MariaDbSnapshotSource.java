@@ -141,7 +141,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
             sizes = Content.sizes(side);
             List<SnapshotFrame> definitions = definitions(tables);
             copy.header(new SnapshotFrame.Header(
-                    MariaDbFamily.NAME, side.value("SELECT VERSION()"), position.text(), Content.bytes(sizes)));
+                    MariaDbPosition.FAMILY, side.value("SELECT VERSION()"), position.text(), Content.bytes(sizes)));
             copy.write(definitions);
             for (String name : Catalog.SYSTEM_TABLES) {
                 TableName table = new TableName("mysql", name, "BASE TABLE", "Aria");

@@ -53,16 +53,12 @@ final class MySqlEngine extends SqlEngine {
             boolean held = ApplierLock.isTaken(session); // asked first: it is given back when the applier runs again
             Optional<Map<String, @Nullable String>> replica = replication(session);
             return new EngineState(
-                    executed(session),
+                    MySqlPosition.executed(session),
                     Optional.empty(),
                     replica.filter(status -> held || follows(status)).isPresent(),
                     replica.flatMap(SqlEngine::followError),
                     session.value("SELECT @@GLOBAL.super_read_only").equals("1"));
         }
-    }
-
-    static MySqlPosition executed(AdminSession session) {
-        return MySqlPosition.parse(session.value("SELECT @@GLOBAL.gtid_executed"));
     }
 
     @Override
@@ -126,7 +122,7 @@ final class MySqlEngine extends SqlEngine {
 
     /** Whoever calls has compared the engine with the log; this is the second alarm. MySQL itself has none. */
     private static void checkHoldsNoMore(AdminSession session, MySqlPosition from) {
-        MySqlPosition errant = executed(session).minus(from);
+        MySqlPosition errant = MySqlPosition.executed(session).minus(from);
         if (!errant.set().isEmpty()) {
             throw new DivergedException("the engine holds '" + errant.text() + "', which is not in '" + from.text()
                     + "', the position to follow from");

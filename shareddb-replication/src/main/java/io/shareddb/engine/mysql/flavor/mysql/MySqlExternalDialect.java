@@ -36,7 +36,7 @@ public final class MySqlExternalDialect implements ExternalDialect {
     /** Counts the executed transactions of each source UUID. */
     @Override
     public EngineProgress progress(AdminSession session) {
-        String executed = MySqlEngine.executed(session).text();
+        String executed = MySqlPosition.executed(session).text();
         Map<String, Long> counters = new HashMap<>();
         for (String source : executed.split(",", -1)) {
             String[] parts = source.strip().split(":", -1);

@@ -19,7 +19,6 @@ import io.shareddb.log.position.Gtid;
 
 /** MySQL 8.0.26 and newer. */
 public final class MySqlFamily implements MySqlFlavor {
-    static final String NAME = "mysql";
 
     private static final AccountDialect ACCOUNTS = new MySqlAccountDialect();
     private static final ActivityDialect ACTIVITY = new ActivityReader("NULL", new MySqlLockWaits());
@@ -29,7 +28,7 @@ public final class MySqlFamily implements MySqlFlavor {
 
     @Override
     public String name() {
-        return NAME;
+        return MySqlPosition.FAMILY;
     }
 
     @Override

@@ -61,7 +61,7 @@ final class MySqlFileStage implements FileStage {
         long all = FolderCopy.bytes(data);
         try (AdminSession session = AdminSession.open(access.administration())) {
             check(session);
-            MySqlPosition position = MySqlEngine.executed(session);
+            MySqlPosition position = MySqlPosition.executed(session);
             clone(
                     access,
                     target,

@@ -32,7 +32,7 @@ final class MySqlLoadDialect implements LoadDialect {
 
     @Override
     public String family() {
-        return MySqlFamily.NAME;
+        return MySqlPosition.FAMILY;
     }
 
     @Override
@@ -119,7 +119,7 @@ final class MySqlLoadDialect implements LoadDialect {
     public void finish(AdminSession session, EnginePosition position) {
         session.execute(hasOldSyntax(session) ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS");
         session.execute("SET GLOBAL gtid_purged=" + Quoting.string(position.text()));
-        MySqlPosition executed = MySqlEngine.executed(session);
+        MySqlPosition executed = MySqlPosition.executed(session);
         if (!executed.equals(position)) {
             throw new EngineException("after loading a copy the engine holds '" + executed.text() + "' (expected: '"
                     + position.text() + "')");

@@ -1,5 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mysql;
 
+import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.Gtid;
 import io.shareddb.protocol.binlog.MySqlGtidSet;
@@ -10,10 +11,18 @@ import io.shareddb.protocol.binlog.MySqlGtidSet;
  * @param set of all transactions
  */
 record MySqlPosition(MySqlGtidSet set) implements EnginePosition {
+    /** The name of the engine family, which is stored with a position in the log and in snapshots. */
+    static final String FAMILY = "mysql";
+
     static final MySqlPosition EMPTY = new MySqlPosition(MySqlGtidSet.EMPTY);
 
     static MySqlPosition parse(String text) {
         return text.isEmpty() ? EMPTY : new MySqlPosition(MySqlGtidSet.parse(text));
+    }
+
+    /** Reads the current position of the engine. */
+    static MySqlPosition executed(AdminSession session) {
+        return parse(session.value("SELECT @@GLOBAL.gtid_executed"));
     }
 
     @Override

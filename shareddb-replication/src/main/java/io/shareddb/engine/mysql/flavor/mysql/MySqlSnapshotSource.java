@@ -91,11 +91,11 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                     side.execute("FLUSH TABLES WITH READ LOCK");
                 }
                 readers.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-                position = MySqlEngine.executed(side);
+                position = MySqlPosition.executed(side);
                 tables = Content.tables(side);
                 sizes = Content.sizes(side);
                 copy.header(new SnapshotFrame.Header(
-                        MySqlFamily.NAME, side.value("SELECT VERSION()"), position.text(), Content.bytes(sizes)));
+                        MySqlPosition.FAMILY, side.value("SELECT VERSION()"), position.text(), Content.bytes(sizes)));
                 writeDefinitions(tables);
                 for (TableName table : tables) {
                     if (hasRows(table) && !table.transactional()) {
