@@ -7,7 +7,6 @@ import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
 import io.shareddb.engine.mysql.sql.RefusalTable;
-import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,7 +33,7 @@ public abstract class SqlEngine implements Engine {
     private final EngineAccess access;
     private final Terms terms;
     private final SessionDialect sessions;
-    private final LoadDialect load;
+
     private final GlobalVariables variables;
     private final EventStates events = new EventStates();
     private int looksAtVariables;
@@ -65,15 +64,12 @@ public abstract class SqlEngine implements Engine {
      * Connects when it has to.
      *
      * @param sessions of the family
-     * @param load of the family
      * @param refused what clients may not set
      */
-    protected SqlEngine(
-            EngineAccess access, Terms terms, SessionDialect sessions, LoadDialect load, RefusalTable refused) {
+    protected SqlEngine(EngineAccess access, Terms terms, SessionDialect sessions, RefusalTable refused) {
         this.access = access;
         this.terms = terms;
         this.sessions = sessions;
-        this.load = load;
         this.variables = new GlobalVariables(refused, terms.persists());
     }
 
@@ -277,11 +273,6 @@ public abstract class SqlEngine implements Engine {
         session.execute("SET GLOBAL " + terms.groupCount() + "=" + count);
         int micros = count == 0 ? 0 : Math.max(MIN_GROUP_MICROS, count * GROUP_MICROS_PER_WRITER);
         session.execute("SET GLOBAL " + terms.groupMicros() + "=" + micros);
-    }
-
-    @Override
-    public final SnapshotLoader snapshotLoader() {
-        return new SqlSnapshotLoader(access, load);
     }
 
     /** Opens a connection for long consistent reads, which gets values as they are stored. The caller closes it. */

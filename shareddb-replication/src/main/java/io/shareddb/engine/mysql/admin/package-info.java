@@ -1,6 +1,6 @@
 /**
- * What engine families that speak SQL have in common: a session for administration, copies of content, and the reading
- * of statements that may be refused. What differs is handed in.
+ * Administration that MariaDB and MySQL have in common: the operator's session, role changes, global variables, and
+ * readers of accounts, activity and the catalog.
  */
 @NullMarked
 package io.shareddb.engine.mysql.admin;

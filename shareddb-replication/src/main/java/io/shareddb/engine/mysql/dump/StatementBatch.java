@@ -1,9 +1,9 @@
 package io.shareddb.engine.mysql.dump;
 
 import io.shareddb.engine.mysql.admin.Columns;
-import io.shareddb.engine.mysql.admin.TableCopy;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.copy.TableCopy;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.mysql.admin.Columns;
-import io.shareddb.engine.mysql.admin.TableCopy;
+import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.Row;
 import io.shareddb.engine.mysql.dump.SchemaObject;
 import io.shareddb.engine.mysql.dump.Spool;

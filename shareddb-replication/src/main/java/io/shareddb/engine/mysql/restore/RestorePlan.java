@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.restore;
 
-import io.shareddb.engine.mysql.admin.TableCopy;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Schema;
 import io.shareddb.engine.mysql.dump.SchemaObject;

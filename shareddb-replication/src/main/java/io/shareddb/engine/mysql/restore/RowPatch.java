@@ -1,9 +1,9 @@
 package io.shareddb.engine.mysql.restore;
 
 import io.shareddb.engine.EngineException;
-import io.shareddb.engine.mysql.admin.TableCopy;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.Row;
 import io.shareddb.engine.mysql.dump.RowScan;
 import io.shareddb.engine.mysql.dump.Spool;

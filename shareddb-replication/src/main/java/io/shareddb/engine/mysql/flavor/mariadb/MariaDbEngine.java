@@ -8,12 +8,14 @@ import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.ApplierLock;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
-import io.shareddb.engine.mysql.admin.LoadMarker;
 import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.admin.RowReaders;
 import io.shareddb.engine.mysql.admin.Sessions;
 import io.shareddb.engine.mysql.admin.SqlEngine;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.copy.LoadMarker;
+import io.shareddb.engine.mysql.copy.RowReaders;
+import io.shareddb.engine.mysql.copy.SqlSnapshotLoader;
+import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
@@ -47,7 +49,7 @@ final class MariaDbEngine extends SqlEngine {
     private static final int ERROR_LOCK_WAIT = 1205;
 
     MariaDbEngine(EngineAccess access) {
-        super(access, TERMS, new MariaDbSessionDialect(), new MariaDbLoadDialect(), RefusedStatements.TABLE);
+        super(access, TERMS, new MariaDbSessionDialect(), RefusedStatements.TABLE);
     }
 
     @Override
@@ -186,6 +188,11 @@ final class MariaDbEngine extends SqlEngine {
                 session.execute("SET SESSION max_statement_time=0");
             }
         }
+    }
+
+    @Override
+    public SnapshotLoader snapshotLoader() {
+        return new SqlSnapshotLoader(access(), new MariaDbLoadDialect());
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.shareddb.engine.mysql.flavor.mysql;
 
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Content;
-import io.shareddb.engine.mysql.admin.CopyWriter;
 import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.copy.CopyWriter;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotFrame.Statement.Kind;
 import java.util.ArrayList;

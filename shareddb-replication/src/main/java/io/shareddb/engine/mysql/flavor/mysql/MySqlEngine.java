@@ -8,11 +8,13 @@ import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.ApplierLock;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
-import io.shareddb.engine.mysql.admin.LoadMarker;
 import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.admin.RowReaders;
 import io.shareddb.engine.mysql.admin.SqlEngine;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.copy.LoadMarker;
+import io.shareddb.engine.mysql.copy.RowReaders;
+import io.shareddb.engine.mysql.copy.SqlSnapshotLoader;
+import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
@@ -43,7 +45,7 @@ final class MySqlEngine extends SqlEngine {
     private static final int CLOSE_SECONDS = 20;
 
     MySqlEngine(EngineAccess access) {
-        super(access, TERMS, new MySqlSessionDialect(), new MySqlLoadDialect(), RefusedStatements.TABLE);
+        super(access, TERMS, new MySqlSessionDialect(), RefusedStatements.TABLE);
     }
 
     /** What it wrote itself is part of what it holds: nothing is told besides. */
@@ -184,6 +186,11 @@ final class MySqlEngine extends SqlEngine {
                 session.execute("SET SESSION lock_wait_timeout=DEFAULT");
             }
         }
+    }
+
+    @Override
+    public SnapshotLoader snapshotLoader() {
+        return new SqlSnapshotLoader(access(), new MySqlLoadDialect());
     }
 
     @Override

@@ -1,6 +1,7 @@
-package io.shareddb.engine.mysql.admin;
+package io.shareddb.engine.mysql.copy;
 
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.RowSource;
 import io.shareddb.engine.snapshot.ProgressMeter;

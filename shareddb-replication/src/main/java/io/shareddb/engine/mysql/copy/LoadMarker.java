@@ -1,6 +1,7 @@
-package io.shareddb.engine.mysql.admin;
+package io.shareddb.engine.mysql.copy;
 
 import io.shareddb.engine.IncompleteCopyException;
+import io.shareddb.engine.mysql.admin.AdminSession;
 
 /** A table that stands while an engine's content is being replaced: whoever finds it has half of a copy before him. */
 public final class LoadMarker {

@@ -1,4 +1,4 @@
-package io.shareddb.engine.mysql.admin;
+package io.shareddb.engine.mysql.copy;
 
 import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;

@@ -1,0 +1,8 @@
+/**
+ * Writes and loads logical snapshots, which hold the definitions and rows of an engine. Start at {@link
+ * io.shareddb.engine.mysql.copy.CopyWriter} and {@link io.shareddb.engine.mysql.copy.SqlSnapshotLoader}.
+ */
+@NullMarked
+package io.shareddb.engine.mysql.copy;
+
+import org.jspecify.annotations.NullMarked;
