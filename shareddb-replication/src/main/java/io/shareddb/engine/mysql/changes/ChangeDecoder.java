@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes transactions of any size for the readers of a node, within a bounded share of the heap. Thread-safe. */
 public final class ChangeDecoder {
-    private static final int MAX_EVENT_BYTES = 4 << 20;
+
     private static final int LARGE_EVENT_BYTES = 256 << 10;
     private static final int WAIT_SECONDS = 60;
 
@@ -88,7 +88,7 @@ public final class ChangeDecoder {
 
     private void rows(EventCursor event, TableMapEvent table, Listener listener)
             throws IOException, InterruptedException {
-        if (event.length() > MAX_EVENT_BYTES) {
+        if (event.isTooLargeToDecode()) {
             listener.omitted(table, "rows of " + event.length() + " bytes (limit: 4 MB)");
             return;
         }

@@ -13,11 +13,18 @@ import io.shareddb.protocol.binlog.row.RowsEvent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
 
-/** Walks through the events of a transaction, and keeps only as much of each as is asked for. One thread. */
+/**
+ * Iterates over the binlog events of a stored transaction, whose pieces may be cut anywhere. The cursor copies only the
+ * part of an event that the caller requests, so events may be larger than the heap. Not thread-safe.
+ */
 public final class EventCursor {
     /** How much of a statement's event is read. */
     static final int MAX_STATEMENT_BYTES = 1 << 20;
+
+    /** The size of the largest event that is decoded. An event holds whole rows, so its size has no useful bound. */
+    private static final int MAX_DECODED_BYTES = 4 << 20;
 
     /** In table maps and events with rows, behind the table's id. */
     private static final int FLAGS = EventHeader.BYTES + 6;
@@ -26,8 +33,11 @@ public final class EventCursor {
     private static final int LENGTH = 9;
 
     private final TransactionRecord transaction;
+    private final long transactionBytes;
     private final Iterator<ByteBuffer> pieces;
+    private final @Nullable ByteBuf reusedHead;
     private ByteBuffer piece = ByteBuffer.allocate(0);
+    private int pieceStart;
     private ByteBuf head = Unpooled.EMPTY_BUFFER;
     private long start;
     private long end;
@@ -35,8 +45,20 @@ public final class EventCursor {
 
     /** Placed before the first event. */
     public EventCursor(TransactionRecord transaction) {
+        this(transaction, null);
+    }
+
+    /**
+     * Creates a cursor before the first event.
+     *
+     * @param reusedHead serves as the {@link #head} of every event and stays the caller's. If it is null, each event
+     *     gets a new buffer, which remains valid after {@link #next}.
+     */
+    public EventCursor(TransactionRecord transaction, @Nullable ByteBuf reusedHead) {
         this.transaction = transaction;
+        this.transactionBytes = transaction.eventBytes();
         this.pieces = transaction.events();
+        this.reusedHead = reusedHead;
     }
 
     /** Moves to the next event; false at the end. Reads files. */
@@ -44,11 +66,9 @@ public final class EventCursor {
         if (isLast()) {
             return false;
         }
-        while (read < end) {
-            take(end - read);
-        }
+        skipRest();
         start = end;
-        head = Unpooled.buffer();
+        head = reusedHead == null ? Unpooled.buffer() : reusedHead.clear();
         fill(EventHeader.BYTES);
         long length = EventHeader.length(head);
         if (length < EventHeader.BYTES + Checksum.CRC32.bytes()) {
@@ -79,7 +99,12 @@ public final class EventCursor {
     }
 
     public boolean isLast() {
-        return end >= transaction.eventBytes();
+        return end >= transactionBytes;
+    }
+
+    /** Returns whether the event is longer than 4 MiB, which is the limit for decoding it in memory. */
+    public boolean isTooLargeToDecode() {
+        return length() > MAX_DECODED_BYTES;
     }
 
     public boolean hasRows() {
@@ -94,6 +119,18 @@ public final class EventCursor {
     /** Reads all of the event into memory; mind its {@link #length}. */
     public ByteBuf whole() {
         return fill(Math.toIntExact(length()));
+    }
+
+    /**
+     * Returns the whole event, which the caller must not modify. Unlike {@link #whole}, this method copies the event
+     * only if it spans several pieces.
+     */
+    public ByteBuf view() {
+        long offset = piece.position() - (read - start);
+        if (offset >= pieceStart && offset + length() <= piece.limit()) {
+            return Unpooled.wrappedBuffer(piece.slice((int) offset, (int) length()));
+        }
+        return whole().slice();
     }
 
     /** Of a table map or an event with rows. */
@@ -147,11 +184,19 @@ public final class EventCursor {
                 throw new LogCorruptException("transaction " + transaction.seq() + " ends within an event");
             }
             piece = pieces.next();
+            pieceStart = piece.position();
         }
         int bytes = (int) Math.min(maxBytes, piece.remaining());
         ByteBuffer taken = piece.slice(piece.position(), bytes);
         piece.position(piece.position() + bytes);
         read += bytes;
         return taken;
+    }
+
+    /** Skips the unread bytes of the current event. */
+    public void skipRest() {
+        while (read < end) {
+            take(end - read);
+        }
     }
 }

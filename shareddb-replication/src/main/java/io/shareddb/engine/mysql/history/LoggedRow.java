@@ -3,6 +3,7 @@ package io.shareddb.engine.mysql.history;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
@@ -47,9 +48,10 @@ public record LoggedRow(
         record Table(Bytes event, TableMapEvent map) {}
         Map<Long, Table> tables = new HashMap<>();
         List<LoggedRow> rows = new ArrayList<>();
-        EventReader events = new EventReader(transaction);
-        for (ByteBuf event = events.next(); event != null; event = events.next()) {
-            int type = EventHeader.type(event);
+        EventCursor events = new EventCursor(transaction);
+        while (events.next() && !events.isTooLargeToDecode()) {
+            ByteBuf event = events.view();
+            int type = events.type();
             RowsEvent.Kind kind = RowsEvent.kind(type);
             if (type == EventType.TABLE_MAP) {
                 TableMapEvent map = TableMapEvent.read(event, Checksum.CRC32);

@@ -1,10 +1,10 @@
 package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.history.TransactionOverview.LoggedStatement;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
-import io.shareddb.protocol.binlog.EventHeader;
 import io.shareddb.protocol.binlog.EventType;
 import io.shareddb.protocol.binlog.QueryEvent;
 import io.shareddb.protocol.binlog.row.RowsEvent;
@@ -112,10 +112,14 @@ public final class TransactionDecoder {
      * @throws MalformedPacketException if its events are of a form that this version does not know
      */
     public static boolean read(TransactionRecord transaction, long maxBytes, Listener listener) {
-        EventReader events = new EventReader(transaction);
+        EventCursor events = new EventCursor(transaction);
         Map<Long, TableMapEvent> tables = new HashMap<>();
-        for (ByteBuf event = events.next(); event != null; event = events.next()) {
-            int type = EventHeader.type(event);
+        while (events.next()) {
+            if (events.isTooLargeToDecode()) {
+                return false;
+            }
+            ByteBuf event = events.view();
+            int type = events.type();
             if (type == EventType.TABLE_MAP) {
                 TableMapEvent table = TableMapEvent.read(event, Checksum.CRC32);
                 tables.put(table.tableId(), listener.decodeAs(table));
@@ -129,11 +133,11 @@ public final class TransactionDecoder {
                 listener.foreignKeyChecks(RowsEvent.checksForeignKeys(event, Checksum.CRC32));
                 RowsEvent.read(event, Checksum.CRC32, table, change -> listener.row(table, change));
             }
-            if (listener.enough() || events.read() > maxBytes) {
+            if (listener.enough() || events.end() > maxBytes) {
                 break;
             }
         }
-        return events.atEnd();
+        return events.isLast();
     }
 
     /** {@code sql} up to the first word that announces a password. */

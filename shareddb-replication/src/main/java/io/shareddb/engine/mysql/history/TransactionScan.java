@@ -1,6 +1,7 @@
 package io.shareddb.engine.mysql.history;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.history.TransactionOverview.LoggedStatement;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.protocol.binlog.Checksum;
@@ -59,14 +60,12 @@ final class TransactionScan {
     }
 
     TransactionOverview read(long maxBytes, Keys keys) {
-        EventReader events = new EventReader(transaction);
-        while (!events.atEnd() && events.read() <= maxBytes && !keys.enough()) {
-            ByteBuf event = events.next();
-            if (event != null) {
-                read(event, keys);
-            } else if (!events.atEnd()) {
-                events.skip();
+        EventCursor events = new EventCursor(transaction);
+        while (events.end() <= maxBytes && !keys.enough() && events.next()) {
+            if (events.isTooLargeToDecode()) {
                 passOver();
+            } else {
+                read(events.view(), keys);
             }
         }
 
@@ -77,7 +76,7 @@ final class TransactionScan {
                 transaction.eventBytes(),
                 List.copyOf(counts.values()),
                 statements,
-                events.atEnd() && !passedOver);
+                events.isLast() && !passedOver);
     }
 
     private void read(ByteBuf event, Keys keys) {

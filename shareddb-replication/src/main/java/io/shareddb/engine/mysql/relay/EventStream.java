@@ -2,8 +2,8 @@ package io.shareddb.engine.mysql.relay;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.shareddb.engine.mysql.changes.EventCursor;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
-import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.binlog.Checksum;
@@ -13,7 +13,6 @@ import io.shareddb.protocol.binlog.HeartbeatEvent;
 import io.shareddb.protocol.binlog.RotateEvent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Iterator;
 import java.util.Locale;
 import java.util.zip.CRC32;
 
@@ -93,23 +92,16 @@ final class EventStream {
 
     /** All events of a transaction. */
     void transaction(TransactionRecord transaction) throws IOException {
-        Pieces pieces = new Pieces(transaction);
-        while (pieces.more()) {
-            event(pieces);
+        EventCursor cursor = new EventCursor(transaction, small);
+        while (cursor.next()) {
+            event(cursor);
         }
     }
 
-    private void event(Pieces pieces) throws IOException {
-        small.clear();
-        while (small.readableBytes() < EventHeader.BYTES) {
-            small.writeBytes(pieces.next(EventHeader.BYTES - small.readableBytes()));
-        }
-        EventHeader header = EventHeader.peek(small);
-        if (header.length() < EventHeader.BYTES + CHECKSUM_BYTES) {
-            throw new LogCorruptException("binlog event of " + header.length() + " bytes in the log");
-        }
-        position += header.length();
-        begin(header.length());
+    /** Writes the current event of {@code cursor}, whose header is in {@link #small}. */
+    private void event(EventCursor cursor) throws IOException {
+        position += cursor.length();
+        begin(cursor.length());
         EventHeader.setNextPosition(small, position);
         if (dialect.rewritesServerId()) {
             EventHeader.setServerId(small, dialect.serverId());
@@ -117,46 +109,14 @@ final class EventStream {
         checksum.reset();
         checksum.update(small.nioBuffer());
         out.write(small);
-        long remaining = header.length() - EventHeader.BYTES - CHECKSUM_BYTES;
+        long remaining = cursor.length() - EventHeader.BYTES - CHECKSUM_BYTES;
         while (remaining > 0) {
-            ByteBuffer piece = pieces.next(remaining);
+            ByteBuffer piece = cursor.take(remaining);
             remaining -= piece.remaining();
             checksum.update(piece.duplicate());
             out.write(piece);
         }
-        for (int old = CHECKSUM_BYTES; old > 0; ) {
-            old -= pieces.next(old).remaining();
-        }
+        cursor.skipRest(); // the old checksum
         out.write(small.clear().writeIntLE((int) checksum.getValue()));
-    }
-
-    /** The bytes of a transaction, whose pieces are cut anywhere. */
-    private static final class Pieces {
-        private final TransactionRecord transaction;
-        private final Iterator<ByteBuffer> rest;
-        private ByteBuffer current = ByteBuffer.allocate(0);
-
-        Pieces(TransactionRecord transaction) {
-            this.transaction = transaction;
-            this.rest = transaction.events();
-        }
-
-        boolean more() {
-            while (!current.hasRemaining() && rest.hasNext()) {
-                current = rest.next();
-            }
-            return current.hasRemaining();
-        }
-
-        /** One to {@code max} bytes. */
-        ByteBuffer next(long max) {
-            if (!more()) {
-                throw new LogCorruptException("transaction " + transaction.seq() + " ends within an event");
-            }
-            int length = (int) Math.min(max, current.remaining());
-            ByteBuffer piece = current.slice(current.position(), length);
-            current.position(current.position() + length);
-            return piece;
-        }
     }
 }
