@@ -15,8 +15,8 @@ public record MariaDbGtid(long domain, long server, long sequence) {
 
     public MariaDbGtid {
         if (domain >>> 32 != 0 || server >>> 32 != 0) {
-            throw new IllegalArgumentException(
-                    "gtid: " + domain + "-" + server + "-" + sequence + " (expected: domain, server of 32 bits)");
+            throw new IllegalArgumentException("gtid: " + domain + "-" + server + "-" + Long.toUnsignedString(sequence)
+                    + " (expected: domain and server of 0 to 2^32 - 1)");
         }
     }
 
@@ -26,18 +26,11 @@ public record MariaDbGtid(long domain, long server, long sequence) {
      * @throws IllegalArgumentException if {@code text} is something else
      */
     public static MariaDbGtid parse(String text) {
-        String[] parts = text.trim().split("-", -1);
-        try {
-            if (parts.length == 3) {
-                return new MariaDbGtid(
-                        Integer.parseUnsignedInt(parts[0]) & 0xffffffffL,
-                        Integer.parseUnsignedInt(parts[1]) & 0xffffffffL,
-                        Long.parseUnsignedLong(parts[2]));
-            }
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("gtid: '" + text + "' (expected: domain-server-sequence)", e);
+        String[] parts = text.split("-", -1);
+        if (parts.length != 3) {
+            throw new IllegalArgumentException("gtid: '" + text + "' (expected: domain-server-sequence)");
         }
-        throw new IllegalArgumentException("gtid: '" + text + "' (expected: domain-server-sequence)");
+        return new MariaDbGtid(Long.parseLong(parts[0]), Long.parseLong(parts[1]), Long.parseUnsignedLong(parts[2]));
     }
 
     static MariaDbGtid read(ByteBuf body) {

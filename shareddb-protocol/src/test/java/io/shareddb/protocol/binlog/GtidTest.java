@@ -144,10 +144,4 @@ class GtidTest {
         assertThatThrownBy(() -> MariaDbGtid.parse("0-1-x")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> MySqlGtid.parse(A + ":0")).isInstanceOf(IllegalArgumentException.class);
     }
-
-    @Test
-    void mariaDbPositionIsAListOfGtids() {
-        assertThat(MariaDbPosition.parse("")).isEqualTo(MariaDbPosition.START).hasToString("");
-        assertThat(MariaDbPosition.parse("0-1-5, 1-2-3")).hasToString("0-1-5,1-2-3");
-    }
 }

@@ -18,6 +18,7 @@ import io.shareddb.engine.mysql.copy.SqlSnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
+import io.shareddb.protocol.binlog.MariaDbGtid;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -65,7 +66,7 @@ final class MariaDbEngine extends SqlEngine {
                     MariaDbPosition.parse(AdminSession.text(own, "applied")),
                     MariaDbPosition.parse(AdminSession.text(own, "originated"))
                             .last()
-                            .map(gtid -> gtid),
+                            .map(MariaDbTransactionId::new),
                     slave.filter(status -> held || follows(status)).isPresent(),
                     slave.flatMap(SqlEngine::followError),
                     !AdminSession.text(own, "readonly").equals("0"));

@@ -9,6 +9,7 @@ import io.shareddb.engine.mysql.external.ExternalDialect;
 import io.shareddb.engine.mysql.external.OperatorAccount;
 import io.shareddb.engine.mysql.external.Variables;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.protocol.binlog.MariaDbGtid;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -59,8 +60,8 @@ public final class MariaDbExternalDialect implements ExternalDialect {
                 .filter(gtid -> gtid.server() != ServerIds.FOLLOWER); // errant transactions are no progress
         return Stream.concat(applied.stream(), written.stream())
                 .max(Comparator.comparingLong(MariaDbGtid::server).thenComparingLong(MariaDbGtid::sequence))
-                .map(last ->
-                        new EngineProgress(last.text(), Map.of("server", last.server(), "sequence", last.sequence())))
+                .map(last -> new EngineProgress(
+                        last.toString(), Map.of("server", last.server(), "sequence", last.sequence())))
                 .orElse(new EngineProgress("", Map.of()));
     }
 

@@ -42,7 +42,7 @@ public final class MariaDbFamily implements MySqlFlavor {
 
     @Override
     public Gtid gtid(String text) {
-        return MariaDbGtid.parse(text);
+        return MariaDbTransactionId.parse(text);
     }
 
     @Override
@@ -53,8 +53,8 @@ public final class MariaDbFamily implements MySqlFlavor {
     @Override
     public boolean continues(EngineState state, EnginePosition end, long epoch) {
         return state.originated()
-                .map(MariaDbGtid.class::cast)
-                .filter(last -> last.server() == ServerIds.of(epoch))
+                .map(MariaDbTransactionId.class::cast)
+                .filter(last -> last.gtid().server() == ServerIds.of(epoch))
                 .filter(last -> !end.contains(last))
                 .isPresent();
     }

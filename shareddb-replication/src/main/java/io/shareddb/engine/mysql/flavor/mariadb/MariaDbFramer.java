@@ -6,6 +6,7 @@ import io.shareddb.engine.mysql.flavor.EventRole;
 import io.shareddb.engine.mysql.flavor.TransactionFramer;
 import io.shareddb.log.position.Gtid;
 import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.MariaDbGtid;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -117,6 +118,6 @@ final class MariaDbFramer implements TransactionFramer {
         if (last == null) {
             throw new IllegalStateException("no transaction yet");
         }
-        return last;
+        return new MariaDbTransactionId(last);
     }
 }

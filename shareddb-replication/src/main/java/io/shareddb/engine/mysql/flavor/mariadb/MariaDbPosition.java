@@ -2,6 +2,7 @@ package io.shareddb.engine.mysql.flavor.mariadb;
 
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.Gtid;
+import io.shareddb.protocol.binlog.MariaDbGtid;
 import java.util.Optional;
 
 /**
@@ -27,20 +28,22 @@ public record MariaDbPosition(Optional<MariaDbGtid> last) implements EnginePosit
 
     @Override
     public String text() {
-        return last.map(MariaDbGtid::text).orElse("");
+        return last.map(MariaDbGtid::toString).orElse("");
     }
 
     @Override
     public boolean contains(Gtid gtid) {
+        return contains(((MariaDbTransactionId) gtid).gtid());
+    }
+
+    boolean contains(MariaDbGtid gtid) {
         return last.isPresent()
-                && Long.compareUnsigned(
-                                ((MariaDbGtid) gtid).sequence(), last.get().sequence())
-                        <= 0;
+                && Long.compareUnsigned(gtid.sequence(), last.get().sequence()) <= 0;
     }
 
     @Override
     public EnginePosition plus(Gtid gtid) {
-        return new MariaDbPosition(Optional.of((MariaDbGtid) gtid));
+        return new MariaDbPosition(Optional.of(((MariaDbTransactionId) gtid).gtid()));
     }
 
     @Override

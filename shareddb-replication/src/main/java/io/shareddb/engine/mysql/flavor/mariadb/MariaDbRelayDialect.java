@@ -7,6 +7,7 @@ import io.shareddb.log.position.EnginePosition;
 import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.binlog.Checksum;
 import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.MariaDbGtid;
 import io.shareddb.protocol.binlog.MariaDbGtidEvent;
 import io.shareddb.protocol.binlog.MariaDbGtidListEvent;
 import java.util.Arrays;
@@ -42,9 +43,7 @@ final class MariaDbRelayDialect implements RelayDialect {
     @Override
     public void writeOpening(EnginePosition from, ByteBuf out) {
         MariaDbPosition position = MariaDbPosition.parse(from.text());
-        var gtids = position.last().stream()
-                .map(gtid -> new io.shareddb.protocol.binlog.MariaDbGtid(gtid.domain(), gtid.server(), gtid.sequence()))
-                .toList();
+        List<MariaDbGtid> gtids = position.last().stream().toList();
         new MariaDbGtidListEvent(0, gtids).writeArtificial(out, SERVER_ID, 0, Checksum.CRC32);
     }
 

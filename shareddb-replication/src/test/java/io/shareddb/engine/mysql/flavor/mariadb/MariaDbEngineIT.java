@@ -58,7 +58,7 @@ class MariaDbEngineIT {
                     "INSERT INTO d.t VALUES (1, 'one')",
                     "CREATE DEFINER='nobody'@'%' EVENT d.e ON SCHEDULE EVERY 1 HOUR DO INSERT INTO d.t VALUES (2, 'two')",
                     "CREATE EVENT d.off ON SCHEDULE EVERY 1 HOUR DISABLE DO SELECT 1");
-            assertThat(a.state().originated()).contains(MariaDbGtid.parse("0-105-5"));
+            assertThat(a.state().originated()).contains(MariaDbTransactionId.parse("0-105-5"));
             assertThat(b.awaitApplied(MariaDbPosition.parse("0-105-5"), LIMIT)).isTrue();
             assertThat(b.awaitApplied(MariaDbPosition.parse("0-105-6"), Duration.ofMillis(50)))
                     .isFalse();
@@ -89,7 +89,7 @@ class MariaDbEngineIT {
                     .containsExactly(List.of("e", "ENABLED", "nobody@%"), List.of("off", "ENABLED", "root@%"));
             follow(a, first, second, MariaDbPosition.parse("0-105-5"));
             write(second, "INSERT INTO d.t VALUES (3, 'three')");
-            assertThat(b.state().originated()).contains(MariaDbGtid.parse("0-106-6"));
+            assertThat(b.state().originated()).contains(MariaDbTransactionId.parse("0-106-6"));
             assertThat(a.awaitApplied(MariaDbPosition.parse("0-106-6"), LIMIT)).isTrue();
             assertThat(first.query("SELECT * FROM d.t")).containsExactly(List.of("1", "one"), List.of("3", "three"));
             assertThat(first.value("SELECT @@event_scheduler")).isEqualTo("OFF");
@@ -120,7 +120,7 @@ class MariaDbEngineIT {
                 }
             });
             await(() -> administration.state().originated().isPresent());
-            assertThat(administration.state().originated()).contains(MariaDbGtid.parse("0-107-1"));
+            assertThat(administration.state().originated()).contains(MariaDbTransactionId.parse("0-107-1"));
             assertThat(administration.closeForWrites(Duration.ofMillis(200))).isFalse();
             assertThat(administration.state().readOnly()).isFalse();
 

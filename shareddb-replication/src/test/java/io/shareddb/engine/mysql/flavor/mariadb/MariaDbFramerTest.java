@@ -15,6 +15,7 @@ import io.netty.buffer.Unpooled;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.flavor.EventRole;
 import io.shareddb.protocol.binlog.EventHeader;
+import io.shareddb.protocol.binlog.MariaDbGtid;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +72,7 @@ class MariaDbFramerTest {
     private void transaction(int flags2, ByteBuf... events) {
         sequence++;
         assertThat(next(gtid(sequence, 0, flags2))).isEqualTo(BEGIN);
-        assertThat(framer.gtid()).isEqualTo(new MariaDbGtid(0, 1, sequence));
+        assertThat(framer.gtid()).isEqualTo(new MariaDbTransactionId(new MariaDbGtid(0, 1, sequence)));
         List<EventRole> roles = new ArrayList<>();
         for (ByteBuf event : events) {
             roles.add(next(event));

@@ -123,7 +123,8 @@ class MariaDbSnapshotIT {
             assertThat(target.administration()
                             .state()
                             .applied()
-                            .contains(((MariaDbPosition) end()).last().orElseThrow()))
+                            .contains(new MariaDbTransactionId(
+                                    ((MariaDbPosition) end()).last().orElseThrow())))
                     .isFalse();
             follow(target, position);
             assertThat(target.administration().awaitApplied(end(), LIMIT))
@@ -186,7 +187,8 @@ class MariaDbSnapshotIT {
     }
 
     private static EnginePosition end() {
-        return new MariaDbPosition(leader.administration().state().originated().map(gtid -> (MariaDbGtid) gtid));
+        return new MariaDbPosition(
+                leader.administration().state().originated().map(gtid -> ((MariaDbTransactionId) gtid).gtid()));
     }
 
     private static void follow(TestEngine engine, EnginePosition from) throws Exception {
