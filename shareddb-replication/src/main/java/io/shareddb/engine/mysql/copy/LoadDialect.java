@@ -16,7 +16,14 @@ public interface LoadDialect {
     EnginePosition position(String text);
 
     /** Whether a copy of an engine of the one version can be loaded into one of the other. */
-    boolean fits(String copyVersion, String ownVersion);
+    default boolean fits(String copyVersion, String ownVersion) {
+        return series(copyVersion).equals(series(ownVersion));
+    }
+
+    private static String series(String version) {
+        String[] parts = version.split("\\.", 3);
+        return parts.length < 2 ? version : parts[0] + "." + parts[1];
+    }
 
     /**
      * Before anything is changed: settings of the session, among them that nothing is logged, and the end of

@@ -35,13 +35,20 @@ public interface SessionDialect {
     String greetingVersion(String version);
 
     /** A query whose single row and column is {@code 0} once the engine, following, has applied {@code gtid}. */
-    String awaitApplied(Gtid gtid, Duration timeout);
+    default String awaitApplied(Gtid gtid, Duration timeout) {
+        return awaitPosition(gtid.text(), timeout);
+    }
 
     /**
      * A query whose single row and column is {@code 0} once the engine, following, has applied everything up to
      * {@code position}.
      */
-    String awaitApplied(EnginePosition position, Duration timeout);
+    default String awaitApplied(EnginePosition position, Duration timeout) {
+        return awaitPosition(position.text(), timeout);
+    }
+
+    /** Returns the query of {@link #awaitApplied} for a GTID or position in the engine's notation. */
+    String awaitPosition(String position, Duration timeout);
 
     /** The statement that ends {@code connectionId} or only its statement without breaking a commit that waits. */
     String kill(long connectionId, boolean queryOnly);

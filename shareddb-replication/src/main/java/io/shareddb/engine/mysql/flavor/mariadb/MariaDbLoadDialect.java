@@ -28,16 +28,6 @@ final class MariaDbLoadDialect implements LoadDialect {
     }
 
     @Override
-    public boolean fits(String copyVersion, String ownVersion) {
-        return series(copyVersion).equals(series(ownVersion));
-    }
-
-    private static String series(String version) {
-        String[] parts = version.split("\\.", 3);
-        return parts.length < 2 ? version : parts[0] + "." + parts[1];
-    }
-
-    @Override
     public List<String> setup() {
         return List.of(
                 "SET SESSION sql_log_bin=0, sql_mode='NO_AUTO_VALUE_ON_ZERO', time_zone='+00:00',"
@@ -71,7 +61,8 @@ final class MariaDbLoadDialect implements LoadDialect {
         return List.of(
                 "SET SESSION sql_log_bin=0, sql_mode='NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone='+00:00',"
                         + " foreign_key_checks=0, check_constraint_checks=0, max_statement_time=0,"
-                        + " innodb_strict_mode=0, net_read_timeout=3600, lock_wait_timeout=60, max_error_count=1000, autocommit=0,"
+                        + " innodb_strict_mode=0, net_read_timeout=3600, lock_wait_timeout=60,"
+                        + " max_error_count=1000, autocommit=0,"
                         + " system_versioning_insert_history=1"); // histories are written as they were
     }
 

@@ -3,8 +3,6 @@ package io.shareddb.engine.mysql.flavor.mariadb;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.admin.TrackedVariables;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
-import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -44,16 +42,7 @@ final class MariaDbSessionDialect implements SessionDialect {
     }
 
     @Override
-    public String awaitApplied(Gtid gtid, Duration timeout) {
-        return awaitPosition(gtid.text(), timeout);
-    }
-
-    @Override
-    public String awaitApplied(EnginePosition position, Duration timeout) {
-        return awaitPosition(position.text(), timeout);
-    }
-
-    private static String awaitPosition(String position, Duration timeout) {
+    public String awaitPosition(String position, Duration timeout) {
         return String.format(
                 Locale.ROOT,
                 "SELECT MASTER_GTID_WAIT(%s, %.3f)",

@@ -46,16 +46,6 @@ final class MySqlLoadDialect implements LoadDialect {
     }
 
     @Override
-    public boolean fits(String copyVersion, String ownVersion) {
-        return series(copyVersion).equals(series(ownVersion));
-    }
-
-    private static String series(String version) {
-        String[] parts = version.split("\\.", 3);
-        return parts.length < 2 ? version : parts[0] + "." + parts[1];
-    }
-
-    @Override
     public List<String> setup() {
         return List.of(
                 "STOP REPLICA",
@@ -83,8 +73,9 @@ final class MySqlLoadDialect implements LoadDialect {
     @Override
     public List<String> rowSession() {
         return List.of("SET SESSION sql_log_bin=0, sql_mode='NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES',"
-                + " time_zone='+00:00', foreign_key_checks=0, unique_checks=0, max_execution_time=0, innodb_strict_mode=0,"
-                + " net_read_timeout=3600, lock_wait_timeout=60, max_error_count=1000, autocommit=0");
+                + " time_zone='+00:00', foreign_key_checks=0, unique_checks=0, max_execution_time=0,"
+                + " innodb_strict_mode=0, net_read_timeout=3600, lock_wait_timeout=60,"
+                + " max_error_count=1000, autocommit=0");
     }
 
     /** Making the accounts wrote some history of its own; a new engine has time zones. */

@@ -3,8 +3,6 @@ package io.shareddb.engine.mysql.flavor.mysql;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.admin.TrackedVariables;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
-import io.shareddb.log.position.EnginePosition;
-import io.shareddb.log.position.Gtid;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -45,16 +43,7 @@ final class MySqlSessionDialect implements SessionDialect {
     }
 
     @Override
-    public String awaitApplied(Gtid gtid, Duration timeout) {
-        return awaitPosition(gtid.text(), timeout);
-    }
-
-    @Override
-    public String awaitApplied(EnginePosition position, Duration timeout) {
-        return awaitPosition(position.text(), timeout);
-    }
-
-    private static String awaitPosition(String set, Duration timeout) {
+    public String awaitPosition(String set, Duration timeout) {
         return String.format(
                 Locale.ROOT,
                 "SELECT WAIT_FOR_EXECUTED_GTID_SET(%s, %.3f)",
