@@ -193,8 +193,7 @@ class GoldenTest {
             case EventType.ROTATE -> RotateEvent.read(event, Checksum.CRC32);
             case EventType.HEARTBEAT -> HeartbeatEvent.read(event, Checksum.CRC32);
             case EventType.FORMAT_DESCRIPTION -> FormatDescriptionEvent.read(event);
-            case EventType.QUERY ->
-                QueryEvent.endsTransaction(event, Checksum.CRC32) ? "end" : QueryEvent.read(event, Checksum.CRC32);
+            case EventType.QUERY -> QueryEvent.read(event, Checksum.CRC32);
             case EventType.GTID, EventType.GTID_TAGGED -> MySqlGtidEvent.read(event, Checksum.CRC32);
             case EventType.MARIADB_GTID -> MariaDbGtidEvent.read(event, Checksum.CRC32);
             case EventType.MARIADB_GTID_LIST -> MariaDbGtidListEvent.read(event, Checksum.CRC32);

@@ -17,8 +17,6 @@ import java.nio.charset.StandardCharsets;
  * @param text in the character set that the status variables name
  */
 public record QueryEvent(long threadId, int error, String database, Bytes text) {
-    private static final byte[] COMMIT = "COMMIT".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] ROLLBACK = "ROLLBACK".getBytes(StandardCharsets.US_ASCII);
 
     /** Reads {@code event}, which stays the caller's and unread. */
     public static QueryEvent read(ByteBuf event, Checksum checksum) {
@@ -41,27 +39,6 @@ public record QueryEvent(long threadId, int error, String database, Bytes text) 
         Fields.skip(body, 2);
         Fields.skip(body, (long) Fields.readInt2(body) + databaseBytes + 1);
         return body;
-    }
-
-    /**
-     * If {@code event} ends a transaction that has no XID event: its text is exactly {@code COMMIT} or
-     * {@code ROLLBACK}. The event stays the caller's and unread.
-     */
-    public static boolean endsTransaction(ByteBuf event, Checksum checksum) {
-        ByteBuf text = text(event, checksum);
-        return equals(text, COMMIT) || equals(text, ROLLBACK);
-    }
-
-    private static boolean equals(ByteBuf text, byte[] word) {
-        if (text.readableBytes() != word.length) {
-            return false;
-        }
-        for (int i = 0; i < word.length; i++) {
-            if (text.getByte(text.readerIndex() + i) != word[i]) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /** Appends the event without status variables, timestamp and position. */

@@ -60,7 +60,7 @@ class EventTest {
         QueryEvent begin = QueryEvent.read(events.get(5), Checksum.CRC32);
         assertThat(begin.text()).isEqualTo(Bytes.utf8("BEGIN"));
         assertThat(begin.database()).isEqualTo("shop");
-        assertThat(QueryEvent.endsTransaction(events.get(5), Checksum.CRC32)).isFalse();
+
         assertThat(HeartbeatEvent.read(events.get(3), Checksum.CRC32))
                 .isEqualTo(new HeartbeatEvent(3560, "binlog.000001"));
     }
@@ -148,13 +148,10 @@ class EventTest {
     }
 
     @Test
-    void commitAndRollbackWordsEndATransaction() {
-        assertThat(QueryEvent.endsTransaction(query("COMMIT"), Checksum.NONE)).isTrue();
-        assertThat(QueryEvent.endsTransaction(query("ROLLBACK"), Checksum.NONE)).isTrue();
-        assertThat(QueryEvent.endsTransaction(query("ROLLBACK TO a"), Checksum.NONE))
-                .isFalse();
-        assertThat(QueryEvent.endsTransaction(query("commit"), Checksum.NONE)).isFalse();
-        assertThat(QueryEvent.endsTransaction(query(""), Checksum.NONE)).isFalse();
+    void queryTextFollowsStatusAndDatabase() {
+        for (String text : List.of("COMMIT", "ROLLBACK TO a", "")) {
+            assertThat(QueryEvent.read(query(text), Checksum.NONE).text()).isEqualTo(Bytes.utf8(text));
+        }
     }
 
     private static ByteBuf query(String text) {

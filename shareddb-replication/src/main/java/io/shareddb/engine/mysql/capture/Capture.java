@@ -129,11 +129,6 @@ public final class Capture implements AutoCloseable {
         return timings;
     }
 
-    /** Whether the engine is connected now. */
-    public boolean isConnected() {
-        return current != null;
-    }
-
     /** Everything that was captured is committed. */
     public boolean isIdle() {
         return writer.isIdle();

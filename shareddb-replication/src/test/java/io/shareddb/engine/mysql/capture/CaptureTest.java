@@ -67,7 +67,7 @@ class CaptureTest {
                     .rootCause()
                     .hasMessageContaining(message);
             assertThat(ended.poll(10, TimeUnit.SECONDS)).isNotNull();
-            assertThat(capture.isConnected()).isFalse();
+
             assertThat(capture.open(1, new NodeId("n1"), FAMILY.position("")).toCompletableFuture())
                     .isCompletedExceptionally();
         }
