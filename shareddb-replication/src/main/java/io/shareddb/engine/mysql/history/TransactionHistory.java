@@ -3,10 +3,12 @@ package io.shareddb.engine.mysql.history;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.archive.TransactionCursor;
 import io.shareddb.log.archive.TransactionRecord;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -185,7 +187,8 @@ public final class TransactionHistory {
     }
 
     /**
-     * What happened over time, in equal parts. Where there was much, it is estimated from some transactions of each part.
+     * What happened over time, in equal parts. Where there was much, it is estimated from some transactions of each
+     * part.
      *
      * @param table {@code database.table}; empty: all
      */
@@ -236,5 +239,51 @@ public final class TransactionHistory {
                 Math.round(sums[1] * scale),
                 Math.round(sums[2] * scale),
                 Math.round(sums[3] * scale));
+    }
+
+    /** The transactions that the index does not rule out for some terms. One thread; reads files. */
+    private static final class Candidates {
+        private final @Nullable HistoryIndex index;
+        private final List<Long> terms;
+        private @Nullable IndexBlock loaded;
+        private BitSet found = new BitSet();
+
+        Candidates(@Nullable HistoryIndex index, List<Long> terms) {
+            this.index = index;
+            this.terms = terms;
+        }
+
+        /** {@code seq} if it is a candidate, else an older transaction to ask about next. */
+        long atOrBefore(long seq) {
+            IndexBlock block = load(seq);
+            return block == null ? seq : block.first() + found.previousSetBit((int) (seq - block.first()));
+        }
+
+        /** {@code seq} if it is a candidate, else a newer transaction to ask about next. */
+        long atOrAfter(long seq) {
+            IndexBlock block = load(seq);
+            if (block == null) {
+                return seq;
+            }
+            int offset = found.nextSetBit((int) (seq - block.first()));
+            return offset < 0 ? block.last() + 1 : block.first() + offset;
+        }
+
+        private @Nullable IndexBlock load(long seq) {
+            if (index == null) {
+                return null;
+            }
+            IndexBlock block = index.blockOf(seq);
+            if (block != null && !block.equals(loaded)) {
+                try {
+                    found = block.find(terms);
+                    loaded = block;
+                } catch (IOException e) {
+                    index.damaged(block, e);
+                    return null;
+                }
+            }
+            return block;
+        }
     }
 }
