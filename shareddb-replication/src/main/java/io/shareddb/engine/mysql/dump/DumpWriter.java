@@ -2,13 +2,13 @@ package io.shareddb.engine.mysql.dump;
 
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.AdminSession;
-import io.shareddb.engine.mysql.admin.CopyTarget;
 import io.shareddb.engine.mysql.admin.EventStates;
 import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.admin.SqlSnapshotSource;
-import io.shareddb.engine.mysql.admin.TableCopy;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.copy.CopyTarget;
+import io.shareddb.engine.mysql.copy.SqlSnapshotSource;
+import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.mysql.dump.SchemaObject.Kind;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;

@@ -20,7 +20,6 @@ import io.shareddb.log.position.Gtid;
 
 /** MariaDB 10.6 and newer. */
 public final class MariaDbFamily implements MySqlFlavor {
-    static final String NAME = "mariadb";
 
     private static final AccountDialect ACCOUNTS = new MariaDbAccountDialect();
     private static final ActivityDialect ACTIVITY = new ActivityReader(
@@ -33,7 +32,7 @@ public final class MariaDbFamily implements MySqlFlavor {
 
     @Override
     public String name() {
-        return NAME;
+        return MariaDbPosition.FAMILY;
     }
 
     @Override
@@ -43,7 +42,7 @@ public final class MariaDbFamily implements MySqlFlavor {
 
     @Override
     public Gtid gtid(String text) {
-        return MariaDbGtid.parse(text);
+        return MariaDbTransactionId.parse(text);
     }
 
     @Override
@@ -54,8 +53,8 @@ public final class MariaDbFamily implements MySqlFlavor {
     @Override
     public boolean continues(EngineState state, EnginePosition end, long epoch) {
         return state.originated()
-                .map(MariaDbGtid.class::cast)
-                .filter(last -> last.server() == ServerIds.of(epoch))
+                .map(MariaDbTransactionId.class::cast)
+                .filter(last -> last.gtid().server() == ServerIds.of(epoch))
                 .filter(last -> !end.contains(last))
                 .isPresent();
     }

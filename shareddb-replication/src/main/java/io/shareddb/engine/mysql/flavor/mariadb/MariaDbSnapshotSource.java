@@ -4,16 +4,16 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.admin.Content;
-import io.shareddb.engine.mysql.admin.CopyTarget;
-import io.shareddb.engine.mysql.admin.CopyWriter;
 import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.admin.RowReaders;
-import io.shareddb.engine.mysql.admin.SqlSnapshotSource;
-import io.shareddb.engine.mysql.admin.TableCopy;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.client.EngineErrors;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.copy.CopyTarget;
+import io.shareddb.engine.mysql.copy.CopyWriter;
+import io.shareddb.engine.mysql.copy.RowReaders;
+import io.shareddb.engine.mysql.copy.SqlSnapshotSource;
+import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotFrame.Statement.Kind;
 import io.shareddb.engine.snapshot.TableSize;
@@ -142,7 +142,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
             sizes = Content.sizes(side);
             List<SnapshotFrame> definitions = definitions(tables);
             copy.header(new SnapshotFrame.Header(
-                    MariaDbFamily.NAME, side.value("SELECT VERSION()"), position.text(), Content.bytes(sizes)));
+                    MariaDbPosition.FAMILY, side.value("SELECT VERSION()"), position.text(), Content.bytes(sizes)));
             copy.write(definitions);
             for (String name : Catalog.SYSTEM_TABLES) {
                 TableName table = new TableName("mysql", name, "BASE TABLE", "Aria");

@@ -7,12 +7,14 @@ import io.shareddb.engine.RelayAddress;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.ApplierLock;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
-import io.shareddb.engine.mysql.admin.LoadMarker;
 import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.admin.RowReaders;
 import io.shareddb.engine.mysql.admin.SqlEngine;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.copy.LoadMarker;
+import io.shareddb.engine.mysql.copy.RowReaders;
+import io.shareddb.engine.mysql.copy.SqlSnapshotLoader;
+import io.shareddb.engine.snapshot.SnapshotLoader;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
 import java.io.IOException;
@@ -43,7 +45,7 @@ final class MySqlEngine extends SqlEngine {
     private static final int CLOSE_SECONDS = 20;
 
     MySqlEngine(EngineAccess access) {
-        super(access, TERMS, new MySqlSessionDialect(), new MySqlLoadDialect(), RefusedStatements.TABLE);
+        super(access, TERMS, new MySqlSessionDialect(), RefusedStatements.TABLE);
     }
 
     /** What it wrote itself is part of what it holds: nothing is told besides. */
@@ -53,16 +55,12 @@ final class MySqlEngine extends SqlEngine {
             boolean held = ApplierLock.isTaken(session); // asked first: it is given back when the applier runs again
             Optional<Map<String, @Nullable String>> replica = replication(session);
             return new EngineState(
-                    executed(session),
+                    MySqlPosition.executed(session),
                     Optional.empty(),
                     replica.filter(status -> held || follows(status)).isPresent(),
                     replica.flatMap(SqlEngine::followError),
                     session.value("SELECT @@GLOBAL.super_read_only").equals("1"));
         }
-    }
-
-    static MySqlPosition executed(AdminSession session) {
-        return MySqlPosition.parse(session.value("SELECT @@GLOBAL.gtid_executed"));
     }
 
     @Override
@@ -126,7 +124,7 @@ final class MySqlEngine extends SqlEngine {
 
     /** Whoever calls has compared the engine with the log; this is the second alarm. MySQL itself has none. */
     private static void checkHoldsNoMore(AdminSession session, MySqlPosition from) {
-        MySqlPosition errant = executed(session).minus(from);
+        MySqlPosition errant = MySqlPosition.executed(session).minus(from);
         if (!errant.set().isEmpty()) {
             throw new DivergedException("the engine holds '" + errant.text() + "', which is not in '" + from.text()
                     + "', the position to follow from");
@@ -188,6 +186,11 @@ final class MySqlEngine extends SqlEngine {
                 session.execute("SET SESSION lock_wait_timeout=DEFAULT");
             }
         }
+    }
+
+    @Override
+    public SnapshotLoader snapshotLoader() {
+        return new SqlSnapshotLoader(access(), new MySqlLoadDialect());
     }
 
     @Override

@@ -3,9 +3,9 @@ package io.shareddb.engine.mysql.flavor.mysql;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
-import io.shareddb.engine.mysql.admin.LoadDialect;
-import io.shareddb.engine.mysql.admin.LoadMarker;
 import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.copy.LoadDialect;
+import io.shareddb.engine.mysql.copy.LoadMarker;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.log.position.EnginePosition;
 import java.util.List;
@@ -32,7 +32,7 @@ final class MySqlLoadDialect implements LoadDialect {
 
     @Override
     public String family() {
-        return MySqlFamily.NAME;
+        return MySqlPosition.FAMILY;
     }
 
     @Override
@@ -43,16 +43,6 @@ final class MySqlLoadDialect implements LoadDialect {
     @Override
     public EnginePosition position(String text) {
         return MySqlPosition.parse(text);
-    }
-
-    @Override
-    public boolean fits(String copyVersion, String ownVersion) {
-        return series(copyVersion).equals(series(ownVersion));
-    }
-
-    private static String series(String version) {
-        String[] parts = version.split("\\.", 3);
-        return parts.length < 2 ? version : parts[0] + "." + parts[1];
     }
 
     @Override
@@ -83,8 +73,9 @@ final class MySqlLoadDialect implements LoadDialect {
     @Override
     public List<String> rowSession() {
         return List.of("SET SESSION sql_log_bin=0, sql_mode='NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES',"
-                + " time_zone='+00:00', foreign_key_checks=0, unique_checks=0, max_execution_time=0, innodb_strict_mode=0,"
-                + " net_read_timeout=3600, lock_wait_timeout=60, max_error_count=1000, autocommit=0");
+                + " time_zone='+00:00', foreign_key_checks=0, unique_checks=0, max_execution_time=0,"
+                + " innodb_strict_mode=0, net_read_timeout=3600, lock_wait_timeout=60,"
+                + " max_error_count=1000, autocommit=0");
     }
 
     /** Making the accounts wrote some history of its own; a new engine has time zones. */
@@ -119,7 +110,7 @@ final class MySqlLoadDialect implements LoadDialect {
     public void finish(AdminSession session, EnginePosition position) {
         session.execute(hasOldSyntax(session) ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS");
         session.execute("SET GLOBAL gtid_purged=" + Quoting.string(position.text()));
-        MySqlPosition executed = MySqlEngine.executed(session);
+        MySqlPosition executed = MySqlPosition.executed(session);
         if (!executed.equals(position)) {
             throw new EngineException("after loading a copy the engine holds '" + executed.text() + "' (expected: '"
                     + position.text() + "')");

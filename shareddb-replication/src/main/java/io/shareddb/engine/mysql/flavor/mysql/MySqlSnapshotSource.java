@@ -5,16 +5,16 @@ import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.admin.ApplierLock;
 import io.shareddb.engine.mysql.admin.Columns;
 import io.shareddb.engine.mysql.admin.Content;
-import io.shareddb.engine.mysql.admin.CopyTarget;
-import io.shareddb.engine.mysql.admin.CopyWriter;
 import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.mysql.admin.Quoting;
-import io.shareddb.engine.mysql.admin.RowReaders;
-import io.shareddb.engine.mysql.admin.SqlSnapshotSource;
-import io.shareddb.engine.mysql.admin.TableCopy;
 import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.copy.CopyTarget;
+import io.shareddb.engine.mysql.copy.CopyWriter;
+import io.shareddb.engine.mysql.copy.RowReaders;
+import io.shareddb.engine.mysql.copy.SqlSnapshotSource;
+import io.shareddb.engine.mysql.copy.TableCopy;
 import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.engine.snapshot.SnapshotFrame.Statement.Kind;
 import io.shareddb.engine.snapshot.TableSize;
@@ -91,11 +91,11 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
                     side.execute("FLUSH TABLES WITH READ LOCK");
                 }
                 readers.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-                position = MySqlEngine.executed(side);
+                position = MySqlPosition.executed(side);
                 tables = Content.tables(side);
                 sizes = Content.sizes(side);
                 copy.header(new SnapshotFrame.Header(
-                        MySqlFamily.NAME, side.value("SELECT VERSION()"), position.text(), Content.bytes(sizes)));
+                        MySqlPosition.FAMILY, side.value("SELECT VERSION()"), position.text(), Content.bytes(sizes)));
                 writeDefinitions(tables);
                 for (TableName table : tables) {
                     if (hasRows(table) && !table.transactional()) {
