@@ -1,13 +1,13 @@
 package io.shareddb.node;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.admin.Quoting;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.proxy.mysql.MySqlProxy;

@@ -23,7 +23,7 @@ import io.shareddb.api.management.NodeDetails;
 import io.shareddb.api.management.TimingsSource;
 import io.shareddb.api.monitoring.ClusterMonitor;
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.peer.NodeState;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.node.admin.Diagnostics;

@@ -2,13 +2,13 @@ package io.shareddb.node;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.EngineSummary;
-import io.shareddb.cluster.peer.NodeState;
-import io.shareddb.cluster.role.RoleView;
 import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.mysql.managed.ManagedEngine;
 import io.shareddb.engine.mysql.restore.RestoreFence;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.position.EnginePosition;

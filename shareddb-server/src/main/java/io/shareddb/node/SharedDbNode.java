@@ -22,7 +22,6 @@ import io.shareddb.cluster.peer.AccountQuery;
 import io.shareddb.cluster.peer.DrainRequest;
 import io.shareddb.cluster.peer.JoinRequest;
 import io.shareddb.cluster.peer.JoinResult;
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PasswordRequest;
@@ -35,6 +34,7 @@ import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.FoundEngine;
 import io.shareddb.engine.mysql.admin.AccountReader;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.snapshot.CopyForm;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.Members;
@@ -358,6 +358,16 @@ public final class SharedDbNode implements AutoCloseable {
         return MySqlProxy.create(ProxySettings.of(config, clients, clientTls()), view, view, accounts, trust.peers());
     }
 
+    private static String describe(LoginCheck.Problem problem) {
+        String cause =
+                switch (problem) {
+                    case NO_USABLE_ACCOUNT -> NodeStatus.LOCKED_OUT + ": no account has a password that can be checked";
+                    case LOCAL_ACCOUNTS_ONLY ->
+                        "remote clients cannot log in: all accounts are limited to this machine";
+                };
+        return cause + "; to create an account, run 'shareddb account reset-password' on a node's machine";
+    }
+
     private List<AccountReader.Account> accountsElsewhere(String user) throws IOException {
         AccountOperations known = accountOperations;
         if (known == null) {
@@ -524,6 +534,7 @@ public final class SharedDbNode implements AutoCloseable {
             }
             return Optional.ofNullable(logins)
                     .flatMap(LoginCheck::trouble)
+                    .map(SharedDbNode::describe)
                     .map(now::because)
                     .orElse(now);
         }

@@ -1,10 +1,10 @@
 package io.shareddb.api.check;
 
 import io.shareddb.api.management.ManagementService;
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.engine.mysql.check.ReadView;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.time.Duration;

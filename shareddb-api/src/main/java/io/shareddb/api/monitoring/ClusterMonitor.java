@@ -13,7 +13,7 @@ import io.shareddb.api.settings.ChangedSettings;
 import io.shareddb.api.settings.SettingsService;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.role.RoleView;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.undertow.server.HttpHandler;
 import java.io.IOException;

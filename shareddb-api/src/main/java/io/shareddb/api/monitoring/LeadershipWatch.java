@@ -2,7 +2,7 @@ package io.shareddb.api.monitoring;
 
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
-import io.shareddb.cluster.role.RoleView;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import java.time.Clock;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.shareddb.api.monitoring;
 
-import io.shareddb.cluster.peer.NodeState;
-import io.shareddb.cluster.role.RoleView;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

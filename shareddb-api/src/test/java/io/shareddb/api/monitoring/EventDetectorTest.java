@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.api.operation.Operation;
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import java.time.Clock;

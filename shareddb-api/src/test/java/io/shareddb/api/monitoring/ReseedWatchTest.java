@@ -2,8 +2,8 @@ package io.shareddb.api.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.cluster.peer.NodeState;
-import io.shareddb.cluster.role.RoleView;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.peer;
 
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import org.jspecify.annotations.Nullable;
 

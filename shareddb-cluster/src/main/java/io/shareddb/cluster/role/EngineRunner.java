@@ -6,6 +6,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
 import io.shareddb.engine.EngineProcess;
 import io.shareddb.engine.IncompleteCopyException;
+import io.shareddb.engine.role.Clients;
 import io.shareddb.engine.snapshot.FileCopies;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.shareddb.cluster.role;
 
+import io.shareddb.engine.role.RoleView;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;

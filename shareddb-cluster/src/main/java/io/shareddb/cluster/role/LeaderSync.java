@@ -1,10 +1,10 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.member.NodeKind;
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.LogState;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;

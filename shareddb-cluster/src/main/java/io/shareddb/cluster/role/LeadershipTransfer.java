@@ -2,6 +2,7 @@ package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.role.Clients;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.role.AppliedSeq.Progress;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LeadershipListener;
 import io.shareddb.log.position.EnginePosition;

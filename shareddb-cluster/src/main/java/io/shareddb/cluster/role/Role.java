@@ -1,6 +1,7 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LeadershipListener;
 import io.shareddb.log.position.EnginePosition;

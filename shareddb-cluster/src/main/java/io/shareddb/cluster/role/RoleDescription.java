@@ -1,7 +1,8 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.RemovedException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,7 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.peer.NodeState;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,11 +1,12 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.peer.EngineSummary;
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.repair.Reseed;
 import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.archive.TransactionArchive;
 import java.util.Optional;
 

@@ -1,10 +1,11 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.RemovedException;
 import io.shareddb.log.ReplicatedLog;

@@ -8,6 +8,7 @@ import io.shareddb.cluster.member.MemberDirectory;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.MemoryStateStore;
 import io.shareddb.cluster.member.PeerAddress;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import java.time.Duration;

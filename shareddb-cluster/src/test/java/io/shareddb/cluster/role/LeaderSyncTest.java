@@ -3,9 +3,9 @@ package io.shareddb.cluster.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.List;

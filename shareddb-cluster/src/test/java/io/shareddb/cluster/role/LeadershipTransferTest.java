@@ -2,9 +2,10 @@ package io.shareddb.cluster.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.OperationException;
-import io.shareddb.cluster.role.Clients.Work;
+import io.shareddb.engine.role.Clients.Work;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;

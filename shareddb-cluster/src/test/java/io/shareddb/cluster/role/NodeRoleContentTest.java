@@ -2,7 +2,7 @@ package io.shareddb.cluster.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.cluster.peer.NodeState;
+import io.shareddb.engine.role.NodeState;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.shareddb.cluster.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.List;

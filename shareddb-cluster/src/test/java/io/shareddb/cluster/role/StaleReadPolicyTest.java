@@ -3,8 +3,9 @@ package io.shareddb.cluster.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.shareddb.cluster.member.Member;
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import java.time.Duration;

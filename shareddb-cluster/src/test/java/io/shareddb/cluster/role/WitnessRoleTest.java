@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.NodeKind;
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;

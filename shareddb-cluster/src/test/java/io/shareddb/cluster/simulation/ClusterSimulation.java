@@ -3,7 +3,7 @@ package io.shareddb.cluster.simulation;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
 import io.shareddb.cluster.member.PeerAddress;
-import io.shareddb.cluster.peer.NodeState;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.LogState;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;

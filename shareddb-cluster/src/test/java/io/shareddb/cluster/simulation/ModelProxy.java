@@ -1,8 +1,8 @@
 package io.shareddb.cluster.simulation;
 
-import io.shareddb.cluster.role.Clients;
 import io.shareddb.cluster.role.NodeRole;
-import io.shareddb.cluster.role.RoleView;
+import io.shareddb.engine.role.Clients;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.position.Gtid;

@@ -7,15 +7,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.shareddb.api.http.HttpServer;
-import io.shareddb.launcher.client.TrustedCertificates;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,26 +49,6 @@ class ClientCertificateTest {
         ClientCertificate.selfMade(files, "node", List.of("localhost"), Optional.empty())
                 .close();
         assertThat(files.read().certificate()).isNotEqualTo(first);
-    }
-
-    @Test
-    void managementApiShowsItAsWell() throws Exception {
-        CertificateFiles files = files("own");
-        InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (ClientCertificate made =
-                        ClientCertificate.selfMade(files, "node", List.of("localhost", "127.0.0.1"), Optional.empty());
-                HttpServer server = HttpServer.start(bind, made.jdkContext(), exchange -> {
-                    assertThat(exchange.isSecure()).isTrue();
-                    exchange.setStatusCode(204);
-                })) {
-            HttpClient client = HttpClient.newBuilder()
-                    .sslContext(TrustedCertificates.read(files.certificate()))
-                    .build();
-            URI uri = URI.create("https://localhost:" + server.address().getPort() + "/");
-            assertThat(client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())
-                            .statusCode())
-                    .isEqualTo(204);
-        }
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.shareddb.server.proxy;
 
-import io.shareddb.cluster.peer.NodeState;
-import io.shareddb.cluster.role.RoleView;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.Gtid;

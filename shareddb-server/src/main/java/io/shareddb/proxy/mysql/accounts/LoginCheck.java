@@ -1,7 +1,6 @@
 package io.shareddb.proxy.mysql.accounts;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.mysql.admin.AccountReader;
 import java.sql.Connection;
@@ -27,8 +26,6 @@ public final class LoginCheck implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LoginCheck.class);
     private static final int LOOK_SECONDS = 2;
     private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "::1");
-    private static final String REMEDY =
-            "; to create an account, run 'shareddb account reset-password' on a node's machine";
 
     private final Predicate<String> admitted;
     private final BooleanSupplier remoteClients;
@@ -37,7 +34,15 @@ public final class LoginCheck implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("login-check", true));
     private long checkedSeq = -1; // this check's thread only
-    private volatile Optional<String> trouble = Optional.empty();
+    private volatile Optional<Problem> trouble = Optional.empty();
+
+    /** A reason why clients cannot log in. */
+    public enum Problem {
+        /** No account has a password that the proxy can verify. */
+        NO_USABLE_ACCOUNT,
+        /** Remote clients may connect, but every usable account is limited to this machine. */
+        LOCAL_ACCOUNTS_ONLY
+    }
 
     /**
      * Begins to look.
@@ -59,8 +64,8 @@ public final class LoginCheck implements AutoCloseable {
         var unused = thread.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Why clients cannot log in, and what to do; empty if they can, or while that is not known. */
-    public Optional<String> trouble() {
+    /** Why clients cannot log in; empty if they can, or while that is not known. */
+    public Optional<Problem> trouble() {
         return trouble;
     }
 
@@ -80,17 +85,17 @@ public final class LoginCheck implements AutoCloseable {
         }
     }
 
-    private Optional<String> find(EngineAccounts.Source source) throws SQLException {
+    private Optional<Problem> find(EngineAccounts.Source source) throws SQLException {
         try (Connection connection = source.administration().getConnection()) {
             prepare(connection, source);
             if (!AccountReader.any(connection, this::isUsable)) {
-                return Optional.of(NodeStatus.LOCKED_OUT + ": no account has a password that can be checked" + REMEDY);
+                return Optional.of(Problem.NO_USABLE_ACCOUNT);
             }
             return !remoteClients.getAsBoolean()
                             || AccountReader.any(
                                     connection, account -> isUsable(account) && !THIS_MACHINE.contains(account.host()))
                     ? Optional.empty()
-                    : Optional.of("remote clients cannot log in: all accounts are limited to this machine" + REMEDY);
+                    : Optional.of(Problem.LOCAL_ACCOUNTS_ONLY);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.cluster;
 
-import io.shareddb.cluster.role.RoleView;
 import io.shareddb.engine.mysql.restore.RestoreFence;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.proxy.mysql.history.NodeHistory;
 import io.shareddb.proxy.mysql.programs.StoredPrograms;

@@ -1,7 +1,6 @@
 package io.shareddb.proxy.mysql.history;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.shareddb.api.operation.RepeatedTask;
 import io.shareddb.engine.mysql.history.HistoryIndex;
 import io.shareddb.engine.mysql.history.TransactionHistory;
 import io.shareddb.engine.mysql.origin.Origin;
@@ -10,6 +9,7 @@ import io.shareddb.engine.mysql.outcome.CommitOutcomes;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LogArchive;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.RepeatedTask;
 import io.shareddb.log.position.Gtid;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package io.shareddb.proxy.mysql.session;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.shareddb.cluster.role.RoleView;
 import io.shareddb.engine.mysql.restore.RestoreFence;
 import io.shareddb.engine.mysql.sql.ClientCharset;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.relay.ResponseStream;

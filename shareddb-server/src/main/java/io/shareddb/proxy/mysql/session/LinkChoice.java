@@ -1,6 +1,6 @@
 package io.shareddb.proxy.mysql.session;
 
-import io.shareddb.cluster.role.RoleView;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
 import io.shareddb.proxy.mysql.state.SessionConnections;

@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.session;
 
 import io.netty.channel.Channel;
-import io.shareddb.cluster.role.RoleView;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.protocol.capability.Collation;
 import io.shareddb.protocol.handshake.ClientLoginConfig;
 import io.shareddb.protocol.packet.ErrPacket;

@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.session;
 
 import io.netty.channel.EventLoop;
-import io.shareddb.cluster.role.RoleView;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.OkPacket;

@@ -1,6 +1,6 @@
 package io.shareddb.proxy.mysql.session;
 
-import io.shareddb.cluster.role.Clients.Work;
+import io.shareddb.engine.role.Clients.Work;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.shareddb.proxy.mysql.state;
 
-import io.shareddb.cluster.role.RoleView;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;

@@ -1,6 +1,5 @@
-package io.shareddb.api.operation;
+package io.shareddb.log.io;
 
-import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;

@@ -1,4 +1,4 @@
-package io.shareddb.cluster.peer;
+package io.shareddb.engine.role;
 
 /** What a node is doing. */
 public enum NodeState {

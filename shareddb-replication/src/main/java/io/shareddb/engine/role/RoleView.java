@@ -1,6 +1,5 @@
-package io.shareddb.cluster.role;
+package io.shareddb.engine.role;
 
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.TransactionArchive;
 import java.util.Optional;

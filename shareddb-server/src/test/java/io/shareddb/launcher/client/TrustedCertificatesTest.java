@@ -1,0 +1,43 @@
+package io.shareddb.launcher.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.api.http.HttpServer;
+import io.shareddb.node.tls.CertificateFiles;
+import io.shareddb.node.tls.ClientCertificate;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TrustedCertificatesTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void trustsTheCertificateThatTheManagementApiPresents() throws Exception {
+        CertificateFiles files = new CertificateFiles(directory.resolve("own.crt"), directory.resolve("own.key"));
+        InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (ClientCertificate made =
+                        ClientCertificate.selfMade(files, "node", List.of("localhost", "127.0.0.1"), Optional.empty());
+                HttpServer server = HttpServer.start(bind, made.jdkContext(), exchange -> {
+                    assertThat(exchange.isSecure()).isTrue();
+                    exchange.setStatusCode(204);
+                })) {
+            HttpClient client = HttpClient.newBuilder()
+                    .sslContext(TrustedCertificates.read(files.certificate()))
+                    .build();
+            URI uri = URI.create("https://localhost:" + server.address().getPort() + "/");
+            assertThat(client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(204);
+        }
+    }
+}
