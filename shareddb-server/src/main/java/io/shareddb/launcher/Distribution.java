@@ -21,17 +21,19 @@ import java.util.stream.Stream;
  * the archive of loaded classes.
  *
  * @param jar the launcher's jar, or a directory of classes when it is run from a build's output
+ * @param mainClass the name of the entry point, which a directory of classes does not declare
  */
-record Distribution(Path jar) {
+record Distribution(Path jar, String mainClass) {
     /** JVM flags of operators, one a line; read by {@code java} itself. */
     private static final String JVM_FLAGS = "operator.jvm";
     /** Loaded classes as the JVM maps them, made by the start script; not needed. */
     private static final String CLASS_ARCHIVE = "shareddb.jsa";
 
-    static Distribution current() {
-        CodeSource source = Main.class.getProtectionDomain().getCodeSource();
+    /** Returns the distribution from which {@code mainClass} was loaded. */
+    static Distribution of(Class<?> mainClass) {
+        CodeSource source = mainClass.getProtectionDomain().getCodeSource();
         try {
-            return new Distribution(Path.of(source.getLocation().toURI()));
+            return new Distribution(Path.of(source.getLocation().toURI()), mainClass.getName());
         } catch (URISyntaxException e) {
             throw new IllegalStateException("the launcher's own place is no path: " + source, e);
         }
@@ -84,7 +86,7 @@ record Distribution(Path jar) {
         }
         command.add("-XX:ErrorFile=" + nodeDirectory.resolve("operator.crash.%p.log"));
         if (Files.isDirectory(jar)) {
-            command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+            command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
         } else {
             command.addAll(List.of("-jar", jar.toString()));
         }

@@ -37,7 +37,12 @@ public final class Main {
     }
 
     private static CommandLine commandLine(Consumer<CommandLine> moreCommands) {
-        CommandLine commandLine = new CommandLine(new SharedDbCommand());
+        Distribution distribution = Distribution.of(Main.class);
+        CommandLine commandLine = new CommandLine(new SharedDbCommand())
+                .addSubcommand(new UpCommand(distribution))
+                .addSubcommand(new ServerCommand(distribution))
+                .addSubcommand(new VersionCommand())
+                .addSubcommand(new PrepareCommand(distribution));
         SettingOptions.addTo(Objects.requireNonNull(commandLine.getSubcommands().get("server"))
                 .getCommandSpec());
         moreCommands.accept(commandLine);

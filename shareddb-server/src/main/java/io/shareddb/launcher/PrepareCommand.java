@@ -43,6 +43,12 @@ final class PrepareCommand implements Callable<Integer> {
             description = "mariadbd or mysqld to run. Default: the one that comes with Shared DB.")
     private Optional<Path> engineBinary = Optional.empty();
 
+    private final Distribution distribution;
+
+    PrepareCommand(Distribution distribution) {
+        this.distribution = distribution;
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         Path directory = Files.createTempDirectory("shareddb-prepare");
@@ -56,7 +62,7 @@ final class PrepareCommand implements Callable<Integer> {
             engineBinary.ifPresent(path ->
                     builder.set(Setting.ENGINE_BINARY, path.toAbsolutePath().toString()));
             if (engineBinary.isEmpty()) {
-                Distribution.current().engineJar().ifPresent(jar -> builder.set(Setting.ENGINE_JAR, jar.toString()));
+                distribution.engineJar().ifPresent(jar -> builder.set(Setting.ENGINE_JAR, jar.toString()));
             }
             try (SharedDbNode node = builder.start()) {
                 node.awaitReady(LIMIT);

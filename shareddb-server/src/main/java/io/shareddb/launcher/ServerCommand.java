@@ -53,6 +53,12 @@ final class ServerCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
+    private final Distribution distribution;
+
+    ServerCommand(Distribution distribution) {
+        this.distribution = distribution;
+    }
+
     @Override
     public Integer call() {
         shortenDnsCache();
@@ -150,8 +156,6 @@ final class ServerCommand implements Callable<Integer> {
     private NodeConfig config() {
         NodeConfig config = NodeConfig.read(
                 System.getenv(), SettingOptions.given(spec.commandLine().getParseResult()));
-        return config.engine().jar().isPresent()
-                ? config
-                : config.withEngineJar(Distribution.current().engineJar());
+        return config.engine().jar().isPresent() ? config : config.withEngineJar(distribution.engineJar());
     }
 }

@@ -5,12 +5,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The top-level command, which prints its help. {@link Main} adds the management commands. */
+/** The top-level command, which prints its help. {@link Main} adds the subcommands. */
 @Command(
         name = "shareddb",
         versionProvider = VersionCommand.class,
         description = "Shared DB runs several MariaDB or MySQL servers as one replicated database.",
-        subcommands = {UpCommand.class, ServerCommand.class, VersionCommand.class, PrepareCommand.class},
         footerHeading = "%n",
         footer = {
             "Run 'shareddb up' to try a cluster on this machine.",

@@ -126,6 +126,12 @@ final class UpCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
+    private final Distribution distribution;
+
+    UpCommand(Distribution distribution) {
+        this.distribution = distribution;
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         Terminal terminal = Terminal.of(spec);
@@ -154,10 +160,10 @@ final class UpCommand implements Callable<Integer> {
     }
 
     /** Fails before any node starts if the machine has no engine, and reports the use of an installed one. */
-    private static void checkEngine(EngineConfig config, Terminal terminal) {
+    private void checkEngine(EngineConfig config, Terminal terminal) {
         if (config.binary().isEmpty() && config.external().isEmpty()) {
             LoggingSetup.apply(new LoggingConfig(Optional.empty(), "ERROR", false));
-            EngineBinaries engine = Distribution.current().defaultEngine(config);
+            EngineBinaries engine = distribution.defaultEngine(config);
             if (!engine.server().startsWith(config.cache().toAbsolutePath())) {
                 terminal.print("Using the installed " + engine.describe() + " at " + engine.server());
             }
@@ -228,7 +234,6 @@ final class UpCommand implements Callable<Integer> {
 
     private void run(ClusterPlan plan, Password secret, Terminal terminal, long began) throws InterruptedException {
         NodeProbe probe = new NodeProbe();
-        Distribution distribution = Distribution.current();
         Supervisor supervisor = new Supervisor(
                 plan.nodes().stream()
                         .map(node -> new OperatorProcess(node, plan.settings(node, secret.text()), distribution))
