@@ -1,13 +1,17 @@
 package io.shareddb.junit;
 
+import io.shareddb.node.config.Setting;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.ExtensionContext.Store;
@@ -123,13 +127,26 @@ final class SharedDbExtension
         }
         SharedDbTest annotation = own.orElseThrow();
         try {
-            TestCluster cluster = shared(context).acquire(ClusterSpec.of(annotation), annotation.exclusive());
+            TestCluster cluster = shared(context).acquire(spec(annotation), annotation.exclusive());
             lease = new Lease(context.getUniqueId(), cluster, !annotation.exclusive());
         } catch (IOException | SQLException e) {
             throw new IllegalStateException("cannot start a test cluster: " + e.getMessage(), e);
         }
         store.put(Lease.class, lease);
         return lease;
+    }
+
+    private static ClusterSpec spec(SharedDbTest annotation) {
+        Map<Setting, String> settings = new EnumMap<>(Setting.class);
+        for (String text : annotation.settings()) {
+            String[] parts = text.split("=", 2);
+            Setting setting = Setting.ofVariable(parts[0].strip())
+                    .filter(known -> parts.length == 2)
+                    .orElseThrow(() -> new ExtensionConfigurationException("@SharedDbTest settings: " + text
+                            + " (expected: NAME=VALUE with a name from docs/reference/settings.md)"));
+            settings.put(setting, parts[1]);
+        }
+        return new ClusterSpec(annotation.nodes(), annotation.mode(), settings);
     }
 
     @SuppressWarnings("deprecation") // JUnit 5 lacks the replacement
