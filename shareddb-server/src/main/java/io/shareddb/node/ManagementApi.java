@@ -31,7 +31,6 @@ import io.shareddb.node.admin.EngineVariables;
 import io.shareddb.node.admin.PeerRequests;
 import io.shareddb.node.admin.ProxySqlConnections;
 import io.shareddb.node.admin.RuntimeSettings;
-import io.shareddb.node.config.CheckConfig;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.proxy.mysql.MySqlProxy;
@@ -217,8 +216,7 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
                 clock);
         cleanup.add(
                 "self-check",
-                new CheckTimer(
-                        check, () -> CheckConfig.of(node.config()), cluster.monitor(), cluster.operations(), clock));
+                new CheckTimer(check, () -> node.config().check(), cluster.monitor(), cluster.operations(), clock));
         return new CheckEndpoints(check, cluster.operations(), nodes);
     }
 }

@@ -5,13 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Reads the settings of the self-check. Stateless. */
-public final class CheckConfig {
+final class CheckConfig {
     private CheckConfig() {}
-
-    /** As {@code config} has them. They were validated with it. */
-    public static CheckSchedule of(NodeConfig config) {
-        return read(new SettingReader(config.settings()));
-    }
 
     static CheckSchedule read(SettingReader reader) {
         return new CheckSchedule(

@@ -29,7 +29,7 @@ public record DiscoveryConfig(Optional<PeerAddress> dns, Optional<Flux> flux, bo
     }
 
     static DiscoveryConfig read(SettingReader reader) {
-        int port = NodeConfigReader.advertisedClusterPort(reader);
+        int port = reader.advertisedClusterPort();
         boolean named = reader.given(Setting.DISCOVERY);
         Setting setting = named ? Setting.DISCOVERY : Setting.DB_APPNAME;
         if (named && reader.given(Setting.DB_APPNAME)) {

@@ -1,6 +1,7 @@
 package io.shareddb.node.config;
 
 import io.shareddb.api.backup.BackupSettings;
+import io.shareddb.api.check.CheckSchedule;
 import io.shareddb.cluster.storage.StorageLimits;
 import java.nio.file.Path;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param engine its engine
  * @param storage what it may take of its disk
  * @param backups where and when they are made
+ * @param check the schedule of the self-check
  * @param logging where messages go
  * @param settings all of these as they were given
  */
@@ -33,6 +35,7 @@ public record NodeConfig(
         EngineConfig engine,
         StorageLimits storage,
         BackupSettings backups,
+        CheckSchedule check,
         LoggingConfig logging,
         SettingSources settings) {
     /**
@@ -68,6 +71,7 @@ public record NodeConfig(
                 other,
                 storage,
                 backups,
+                check,
                 logging,
                 settings);
     }

@@ -1,5 +1,6 @@
 package io.shareddb.node.config;
 
+import io.shareddb.api.check.CheckSchedule;
 import io.shareddb.cluster.member.NodeKind;
 import io.shareddb.cluster.member.PeerAddress;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
@@ -12,7 +13,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,9 +34,9 @@ final class NodeConfigReader {
     static NodeConfig read(SettingReader reader) {
         Secret password = password(reader);
         Ports ports = ports(reader);
-        CheckConfig.read(reader);
+        CheckSchedule check = CheckConfig.read(reader);
         ClusterConfig cluster = cluster(reader);
-        Path directory = path(reader, Setting.DATA_DIR).toAbsolutePath().normalize();
+        Path directory = reader.path(Setting.DATA_DIR);
         NodeConfig config = new NodeConfig(
                 nodeName(reader),
                 directory,
@@ -48,6 +48,7 @@ final class NodeConfigReader {
                 engine(reader),
                 StorageConfig.read(reader, directory),
                 BackupConfig.read(reader, directory),
+                check,
                 logging(reader),
                 reader.sources());
         reader.check();
@@ -57,7 +58,7 @@ final class NodeConfigReader {
     /** Reads what can be changed while a node runs; the rest stays, whatever has become of files that it names. */
     static NodeConfig change(NodeConfig config, SettingSources sources, Set<Setting> changed) {
         SettingReader reader = new SettingReader(sources);
-        CheckConfig.read(reader);
+        CheckSchedule check = CheckConfig.read(reader);
         AccessConfig access = access(reader, config.access().password());
         NodeConfig other = new NodeConfig(
                 config.nodeName(),
@@ -70,6 +71,7 @@ final class NodeConfigReader {
                 config.engine(),
                 config.storage(),
                 BackupConfig.read(reader, config.dataDirectory()),
+                check,
                 config.logging().with(logging(reader).level()),
                 sources);
         reader.check(changed);
@@ -78,7 +80,7 @@ final class NodeConfigReader {
 
     private static LoggingConfig logging(SettingReader reader) {
         return new LoggingConfig(
-                optionalPath(reader, Setting.LOG_FILE),
+                reader.optionalPath(Setting.LOG_FILE),
                 reader.choice(Setting.LOG_LEVEL),
                 reader.choice(Setting.LOG_FORMAT).equals("json"));
     }
@@ -120,18 +122,12 @@ final class NodeConfigReader {
             advertise = bind.equals("0.0.0.0") || bind.equals("::") ? ownAddress() : bind;
         }
         int advertised = reader.optionalPort(Setting.ADVERTISE_CLIENT_PORT).orElse(mysql);
-        return new Ports(bind, advertise, mysql, advertised, api, advertisedClusterPort(reader), ui);
-    }
-
-    /** Returns the cluster port as other nodes reach it, which is also the default port of the peers. */
-    static int advertisedClusterPort(SettingReader reader) {
-        return reader.port(
-                reader.given(Setting.ADVERTISE_CLUSTER_PORT) ? Setting.ADVERTISE_CLUSTER_PORT : Setting.CLUSTER_PORT);
+        return new Ports(bind, advertise, mysql, advertised, api, reader.advertisedClusterPort(), ui);
     }
 
     private static ClusterConfig cluster(SettingReader reader) {
         String name = reader.text(Setting.CLUSTER_NAME, NAME, "1 to 63 letters, digits, '.', '_' and '-'");
-        int defaultPort = advertisedClusterPort(reader);
+        int defaultPort = reader.advertisedClusterPort();
         List<PeerAddress> peers = reader.list(Setting.PEERS, text -> PeerAddress.parse(text, defaultPort));
         DiscoveryConfig discovery = DiscoveryConfig.read(reader);
         boolean alone = peers.isEmpty() && !discovery.given();
@@ -208,7 +204,7 @@ final class NodeConfigReader {
     }
 
     private static Optional<Path> readable(SettingReader reader, Setting setting) {
-        Optional<Path> file = optionalPath(reader, setting);
+        Optional<Path> file = reader.optionalPath(setting);
         if (file.isPresent() && !Files.isReadable(file.get())) {
             reader.problem(setting, "a path that the user " + System.getProperty("user.name") + " can read");
         }
@@ -236,7 +232,7 @@ final class NodeConfigReader {
     }
 
     private static EngineConfig engine(SettingReader reader) {
-        Optional<Path> binary = optionalPath(reader, Setting.ENGINE_BINARY);
+        Optional<Path> binary = reader.optionalPath(Setting.ENGINE_BINARY);
         if (binary.isPresent() && !Files.isExecutable(binary.get())) {
             reader.problem(Setting.ENGINE_BINARY, "an executable program");
         }
@@ -257,7 +253,7 @@ final class NodeConfigReader {
                 host.isEmpty() ? port : Optional.empty(),
                 reader.mebibytes(Setting.ENGINE_MEMORY, 16, 10_000_000),
                 engineOptions(reader),
-                optionalPath(reader, Setting.ENGINE_CACHE).orElseGet(EngineBinaries::userCache));
+                reader.optionalPath(Setting.ENGINE_CACHE).orElseGet(EngineBinaries::userCache));
     }
 
     private static List<String> engineOptions(SettingReader reader) {
@@ -266,21 +262,6 @@ final class NodeConfigReader {
         } catch (IllegalArgumentException e) {
             reader.problem(Setting.ENGINE_OPTIONS, String.valueOf(e.getMessage()));
             return List.of();
-        }
-    }
-
-    static Optional<Path> optionalPath(SettingReader reader, Setting setting) {
-        return reader.text(setting).isEmpty()
-                ? Optional.empty()
-                : Optional.of(path(reader, setting).toAbsolutePath().normalize());
-    }
-
-    private static Path path(SettingReader reader, Setting setting) {
-        try {
-            return Path.of(reader.text(setting));
-        } catch (InvalidPathException e) {
-            reader.problem(setting, "a path; " + e.getReason());
-            return Path.of("");
         }
     }
 

@@ -72,6 +72,26 @@ final class SettingReader {
         return sources.text(setting).isEmpty() ? Optional.empty() : Optional.of(port(setting));
     }
 
+    /** Returns the cluster port as other nodes reach it, which is also the default port of the peers. */
+    int advertisedClusterPort() {
+        return port(given(Setting.ADVERTISE_CLUSTER_PORT) ? Setting.ADVERTISE_CLUSTER_PORT : Setting.CLUSTER_PORT);
+    }
+
+    /** Reads a path, and makes it absolute. */
+    Path path(Setting setting) {
+        Path path = Path.of("");
+        try {
+            path = Path.of(text(setting));
+        } catch (InvalidPathException e) {
+            problem(setting, "a path; " + e.getReason());
+        }
+        return path.toAbsolutePath().normalize();
+    }
+
+    Optional<Path> optionalPath(Setting setting) {
+        return text(setting).isEmpty() ? Optional.empty() : Optional.of(path(setting));
+    }
+
     boolean flag(Setting setting) {
         String text = sources.text(setting).toLowerCase(Locale.ROOT);
         if (!text.equals("true") && !text.equals("false")) {

@@ -63,7 +63,7 @@ final class TrustReader {
         boolean wanted =
                 settings.stream().anyMatch(setting -> !reader.text(setting).isEmpty());
         for (Setting setting : settings) {
-            Optional<Path> file = NodeConfigReader.optionalPath(reader, setting);
+            Optional<Path> file = reader.optionalPath(setting);
             if (wanted && file.filter(Files::isReadable).isEmpty()) {
                 reader.problem(
                         setting,
