@@ -9,6 +9,7 @@ import io.shareddb.engine.mysql.dump.Spool;
 import io.shareddb.engine.mysql.dump.SqlScript;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.member.ClusterMember;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.proxy.mysql.MySqlProxy;
 import io.shareddb.proxy.mysql.auth.ApiLogin;

@@ -1,5 +1,5 @@
 /**
- * TLS with clients: which certificate they see, and files of it that change while the node runs. Start at
+ * The certificate that clients see, reloaded when its files change, and the credentials between nodes. Start at
  * {@link io.shareddb.node.tls.ClientCertificate}.
  */
 @NullMarked

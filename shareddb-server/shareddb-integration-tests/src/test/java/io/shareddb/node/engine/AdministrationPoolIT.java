@@ -1,0 +1,39 @@
+package io.shareddb.node.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.mysql.cj.jdbc.JdbcConnection;
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.junit.SharedDbTest;
+import io.shareddb.junit.TestCluster;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+@SharedDbTest(nodes = 1)
+class AdministrationPoolIT {
+    @Test
+    void sessionWhosePoolIsClosedFailsLikeOneThatLostItsEngine(TestCluster cluster) throws Exception {
+        int port = cluster.leader().status().at("/engine/port").asInt();
+        Credentials account = new Credentials(cluster.user(), cluster.password());
+        for (int round = 0; round < 50; round++) {
+            DataSourceFactory.Connections pool = new AdministrationPool().open("127.0.0.1", port, account);
+            AdminSession session = AdminSession.open(pool.dataSource(), Duration.ofSeconds(30));
+            Connection driver = session.connection().unwrap(JdbcConnection.class);
+            Thread closing = new Thread(pool::close);
+            closing.start();
+            while (closing.isAlive() && !driver.isClosed()) {
+                Thread.onSpinWait();
+            }
+            Throwable failure = catchThrowable(session::close);
+            closing.join();
+
+            assertThat(Stream.ofNullable(failure)).hasOnlyElementsOfType(EngineException.class);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package io.shareddb.node.accounts;
+
+import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.peer.AccountAnswer;
+import io.shareddb.cluster.peer.AccountClient;
+import io.shareddb.cluster.peer.AccountQuery;
+import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.cluster.peer.PasswordRequest;
+import io.shareddb.cluster.peer.PasswordResult;
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mysql.admin.AccountReader;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.log.NodeId;
+import io.shareddb.node.engine.AdministrationPool;
+import io.shareddb.node.member.ClusterMember;
+import io.shareddb.protocol.wire.Bytes;
+import io.shareddb.proxy.mysql.accounts.EngineAccounts;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What nodes do with the accounts of their engines besides letting clients in. Thread-safe; blocks for as long as an
+ * engine takes.
+ */
+public final class AccountOperations {
+    private static final Logger log = LoggerFactory.getLogger(AccountOperations.class);
+
+    private final ClusterMember member;
+    private final Supplier<Optional<EngineAccounts.Source>> engine;
+    private final AccountClient peers;
+
+    /** @param engine of this node, empty while it does not run */
+    public AccountOperations(
+            ClusterMember member, Supplier<Optional<EngineAccounts.Source>> engine, AccountClient peers) {
+        this.member = member;
+        this.engine = engine;
+        this.peers = peers;
+    }
+
+    /** Those of this node's engine. */
+    public AccountAnswer here(AccountQuery query) {
+        EngineAccounts.Source source =
+                engine.get().orElseThrow(() -> new OperationException("this node's engine is not running"));
+        try (Connection connection = source.administration().getConnection()) {
+            return new AccountAnswer(EngineAccounts.read(connection, source, query.user()).stream()
+                    .map(account -> new AccountAnswer.Account(
+                            account.user(),
+                            account.host(),
+                            account.method(),
+                            account.stored().toHex(),
+                            account.locked()))
+                    .toList());
+        } catch (SQLException e) {
+            throw new OperationException("accounts cannot be read: " + e.getMessage());
+        }
+    }
+
+    /** Those of the first other node that answers; the leader is asked first. */
+    public List<AccountReader.Account> elsewhere(String user) throws IOException {
+        NodeId leader = member.role().view().leader().orElse(null);
+        List<Member> others = new ArrayList<>(member.members());
+        others.removeIf(other -> other.id().equals(member.own()));
+        others.sort((one, other) ->
+                Boolean.compare(other.id().equals(leader), one.id().equals(leader)));
+        String why = "there is no other node";
+        for (Member other : others) {
+            try {
+                return peers
+                        .accounts(other.api(), new AccountQuery(user))
+                        .toCompletableFuture()
+                        .join()
+                        .accounts()
+                        .stream()
+                        .map(found -> new AccountReader.Account(
+                                found.user(), found.host(), found.method(), Bytes.hex(found.stored()), found.locked()))
+                        .toList();
+            } catch (CompletionException e) {
+                why = String.valueOf(e.getMessage());
+            }
+        }
+        throw new IOException("no other node returned its accounts: " + why);
+    }
+
+    /** Changes a password on the leader's engine, and so on all. */
+    public CompletionStage<PasswordResult> password(PasswordRequest request) {
+        Optional<NodeId> leader = member.role().view().leader();
+        if (leader.isEmpty()) {
+            return CompletableFuture.failedFuture(new OperationException("there is no leader now; try again"));
+        }
+        if (leader.get().equals(member.own())) {
+            return CompletableFuture.completedFuture(passwordHere(request));
+        }
+        return member.member(leader.get())
+                .map(there -> peers.password(there.api(), request))
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new OperationException("the leader's address is unknown: " + leader.get())));
+    }
+
+    /** The same if this node leads. */
+    public PasswordResult passwordHere(PasswordRequest request) {
+        EngineProcess running = member.engine()
+                .filter(process -> member.role().view().writable())
+                .orElseThrow(() -> new OperationException(
+                        "this node is not the leader, or does not accept writes now; try again"));
+        if (request.user().equalsIgnoreCase(EngineAccess.OPERATOR)) {
+            throw new OperationException("the cluster administers its engines with " + EngineAccess.OPERATOR);
+        }
+        try {
+            EngineAccess access = running.access();
+            // New connections: only they write with the epoch's own server id.
+            try (DataSourceFactory.Connections fresh =
+                            new AdministrationPool().open(access.host(), access.port(), access.account());
+                    AdminSession session = AdminSession.open(fresh.dataSource())) {
+                return change(session, request);
+            }
+        } catch (EngineException e) {
+            throw new OperationException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static PasswordResult change(AdminSession session, PasswordRequest request) {
+        String name = Quoting.string(request.user()) + "@" + Quoting.string(request.host());
+        String grantee = Quoting.string("'" + request.user() + "'@'" + request.host() + "'");
+        boolean created = session.value(
+                        "SELECT COUNT(*) FROM information_schema.USER_PRIVILEGES WHERE GRANTEE=" + grantee)
+                .equals("0");
+        String identified = name + " IDENTIFIED BY " + Quoting.string(request.password());
+        try {
+            if (created) {
+                session.executeRaw("CREATE USER " + identified);
+                session.executeRaw("GRANT ALL PRIVILEGES ON *.* TO " + name + " WITH GRANT OPTION");
+            } else {
+                session.executeRaw("ALTER USER " + identified + " ACCOUNT UNLOCK");
+            }
+        } catch (SQLException e) { // whose message does not show the statement
+            throw new OperationException(
+                    "the engine refused the change: error " + e.getErrorCode() + " " + e.getMessage());
+        }
+        log.warn("password of {} was reset from a node's machine: created={}", request, created);
+        return new PasswordResult(created);
+    }
+}

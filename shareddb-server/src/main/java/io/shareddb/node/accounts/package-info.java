@@ -1,0 +1,5 @@
+/** Resets passwords, and looks up accounts on other nodes. */
+@NullMarked
+package io.shareddb.node.accounts;
+
+import org.jspecify.annotations.NullMarked;

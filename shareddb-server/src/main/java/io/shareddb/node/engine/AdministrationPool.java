@@ -1,0 +1,128 @@
+package io.shareddb.node.engine;
+
+import com.mysql.cj.jdbc.MysqlDataSource;
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import io.shareddb.engine.Credentials;
+import io.shareddb.engine.mysql.flavor.DataSourceFactory;
+import io.shareddb.engine.mysql.flavor.InternalSessions;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.sql.DataSource;
+
+/** Small pools of Connector/J connections, with which operators administer their engines. Stateless. */
+public final class AdministrationPool implements DataSourceFactory {
+    private static final int MAX_CONNECTIONS = 8; // the account guard and the owner lease each keep one
+    private static final Duration WAIT = Duration.ofSeconds(5);
+    private static final Duration IDLE = Duration.ofSeconds(30);
+
+    /** Clients choose the length of definitions, and the driver copies an answer several times. Rows come otherwise. */
+    private static final long MAX_PACKET_BYTES = Math.min(Runtime.getRuntime().maxMemory() / 12, 256 << 20);
+
+    @Override
+    public Connections open(String host, int port, Credentials account) {
+        HikariConfig config = new HikariConfig();
+        config.setPoolName("administration-" + port);
+        config.setDataSource(source(host, port, account));
+        config.setConnectionInitSql(InternalSessions.SETUP);
+        config.setMaximumPoolSize(MAX_CONNECTIONS);
+        config.setMinimumIdle(0);
+        config.setIdleTimeout(IDLE.toMillis());
+        config.setConnectionTimeout(WAIT.toMillis());
+        config.setInitializationFailTimeout(-1); // the engine may not run yet
+        config.setThreadFactory(daemons(port));
+        return new Pool(new ClosablePool(config));
+    }
+
+    /** Given a URL instead, HikariCP would set the login timeout of {@code DriverManager} for the whole JVM. */
+    private static DataSource source(String host, int port, Credentials account) {
+        MysqlDataSource source = new EngineDataSource();
+        source.setUrl("jdbc:mysql://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port + "/"
+                // The network is loopback or private, and a TLS handshake costs processor time.
+                + "?sslMode=DISABLED&allowPublicKeyRetrieval=true&connectTimeout=3000"
+                // Connector/J would ask for MySQL's default collation, which older versions of MariaDB lack.
+                + "&connectionCollation=utf8mb4_general_ci"
+                + "&sessionVariables=" + InternalSessions.NO_LIMITS.replace(" ", "") // for the driver's own queries
+                + "&socketTimeout=" + WAIT.toMillis() + "&maxAllowedPacket=" + MAX_PACKET_BYTES);
+        source.setUser(account.user());
+        source.setPassword(account.password());
+        return source;
+    }
+
+    private static ThreadFactory daemons(int port) {
+        AtomicInteger count = new AtomicInteger();
+        return task -> {
+            Thread thread = new Thread(task, "administration-" + port + "-" + count.incrementAndGet());
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+
+    private record Pool(HikariDataSource pool) implements Connections {
+        @Override
+        public DataSource dataSource() {
+            return pool;
+        }
+
+        @Override
+        public void close() {
+            pool.close();
+        }
+    }
+
+    /**
+     * A pool that may be closed while its connections are in use. HikariCP then aborts them, and fails with a {@code
+     * NullPointerException} when their users close them. Here they get the {@link SQLException} of a lost engine.
+     */
+    private static final class ClosablePool extends HikariDataSource {
+        ClosablePool(HikariConfig config) {
+            super(config);
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            Connection pooled = super.getConnection();
+            return (Connection) Proxy.newProxyInstance(
+                    AdministrationPool.class.getClassLoader(),
+                    new Class<?>[] {Connection.class},
+                    (proxy, method, arguments) -> invoke(pooled, method, arguments));
+        }
+
+        private Object invoke(Connection pooled, Method method, Object[] arguments) throws Throwable {
+            try {
+                return method.invoke(pooled, arguments);
+            } catch (InvocationTargetException e) {
+                if (isClosed() && e.getCause() instanceof RuntimeException cause) {
+                    throw new SQLNonTransientConnectionException("the connection pool was closed", "08003", cause);
+                }
+                throw Objects.requireNonNullElse(e.getCause(), e);
+            }
+        }
+    }
+
+    /** Applies the URL's socket timeout to the login only, because statements may take hours. */
+    private static final class EngineDataSource extends MysqlDataSource {
+        private static final long serialVersionUID = 1;
+
+        /** HikariCP waits this many seconds for pending connections when it closes. The superclass returns 0. */
+        @Override
+        public int getLoginTimeout() {
+            return (int) WAIT.toSeconds();
+        }
+
+        @Override
+        public Connection getConnection(String user, String password) throws SQLException {
+            Connection connection = super.getConnection(user, password);
+            connection.setNetworkTimeout(Runnable::run, 0);
+            return connection;
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.shareddb.node.management;
+
+import io.netty.util.NetUtil;
+import io.shareddb.api.access.AccessControl;
+import io.shareddb.api.access.ApiTokens;
+import io.shareddb.api.access.IdempotencyKeys;
+import io.shareddb.api.access.LocalToken;
+import io.shareddb.api.access.LoginEndpoints;
+import io.shareddb.api.access.TokenEndpoints;
+import io.shareddb.api.audit.AuditEndpoints;
+import io.shareddb.api.audit.AuditLog;
+import io.shareddb.api.audit.AuditWriter;
+import io.shareddb.api.data.SqlConnections;
+import io.shareddb.api.endpoint.EndpointGroup;
+import io.shareddb.api.endpoint.NodeRequests;
+import io.shareddb.api.management.ManagementAccess;
+import io.shareddb.api.monitoring.ClusterMonitor;
+import io.shareddb.api.secret.SecretEndpoints;
+import io.shareddb.api.secret.SecretStore;
+import io.shareddb.api.store.ClusterTables;
+import io.shareddb.cluster.member.ClusterSecret.Purpose;
+import io.shareddb.node.admin.EndpointAccounts;
+import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.layout.NodeLayout;
+import io.shareddb.node.lifecycle.Cleanup;
+import io.shareddb.node.tls.NodeTrust;
+import io.shareddb.proxy.mysql.auth.ClientAddresses;
+import java.io.IOException;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Who may ask the management API of a node, and the features about that.
+ *
+ * @param access for the server
+ * @param endpoints logins, tokens, secrets and the audit log
+ */
+record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
+    ApiAccess {
+        endpoints = List.copyOf(endpoints);
+    }
+
+    /**
+     * As the node's settings say.
+     *
+     * @param data sessions at the node's own MySQL endpoint
+     * @param monitor records events
+     * @param cleanup gets what has to be closed
+     */
+    static ApiAccess of(
+            ManagementApi.Node node, SqlConnections data, NodeRequests nodes, ClusterMonitor monitor, Cleanup cleanup)
+            throws IOException {
+        NodeConfig config = node.config();
+        NodeTrust trust = node.trust();
+        ClientAddresses clients = node.clients();
+        NodeLayout layout = new NodeLayout(config.dataDirectory());
+        ClusterTables tables = cleanup.add("cluster tables", new ClusterTables(data));
+        ApiTokens tokens = new ApiTokens(tables, Clock.systemUTC());
+        SecretStore secrets = new SecretStore(tables, trust.sealer(Purpose.SECRET_STORE), Clock.systemUTC());
+        AuditLog audit = new AuditLog(tables, trust.sealer(Purpose.AUDIT_LOG));
+        cleanup.add(
+                        "secret rotation",
+                        new SecretRotation(
+                                trust.fingerprint(),
+                                node.settings().store(),
+                                new RotatedCluster(node, secrets, audit, monitor)))
+                .start(trust.secrets().size() > 1);
+        AccessControl control = new AccessControl(
+                LocalToken.make(layout.apiToken(), config.ports().ui()),
+                tokens,
+                trust.sealer(Purpose.BROWSER_SESSIONS),
+                tables,
+                new EndpointAccounts(data, () -> node.view().history().accountsSeq()));
+
+        Predicate<String> readers = address -> config.access().secretsByAddress()
+                && Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(address))
+                        .filter(clients::allows)
+                        .isPresent();
+        AuditWriter writer = cleanup.add("audit log", new AuditWriter(audit, config.nodeName(), layout.auditSpool()));
+        IdempotencyKeys keys = new IdempotencyKeys(tables, trust.sealer(Purpose.IDEMPOTENCY_KEYS), Clock.systemUTC());
+        return new ApiAccess(
+                new ManagementAccess(
+                        control,
+                        clients::allows,
+                        node.tls(),
+                        Optional.of(writer),
+                        Optional.of(keys),
+                        !config.access().metricsLogin()),
+                List.of(
+                        new LoginEndpoints(control, nodes),
+                        new TokenEndpoints(tokens),
+                        new SecretEndpoints(secrets, readers),
+                        new AuditEndpoints(audit)));
+    }
+
+    private record RotatedCluster(ManagementApi.Node node, SecretStore secrets, AuditLog audit, ClusterMonitor monitor)
+            implements SecretRotation.Cluster {
+        @Override
+        public boolean leads() {
+            return node.service().status().writable();
+        }
+
+        @Override
+        public List<String> peerFingerprints() {
+            return node.members().stream()
+                    .filter(member ->
+                            !member.id().equals(node.service().member().id()))
+                    .flatMap(member -> node.peers()
+                            .report(member.api())
+                            .thenApply(report -> Stream.ofNullable(report.secretFingerprint()))
+                            .exceptionally(unreachable -> Stream.empty())
+                            .toCompletableFuture()
+                            .join())
+                    .toList();
+        }
+
+        @Override
+        public void reencrypt() {
+            secrets.renew();
+            audit.renew();
+        }
+
+        @Override
+        public void announce() {
+            monitor.happened(
+                    "settings",
+                    "info",
+                    null,
+                    "Secrets are encrypted with the current CLUSTER_SECRET",
+                    "All reachable nodes use it, so CLUSTER_SECRET_PREVIOUS can be removed.");
+        }
+    }
+}

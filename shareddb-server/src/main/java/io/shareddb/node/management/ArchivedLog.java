@@ -1,0 +1,57 @@
+package io.shareddb.node.management;
+
+import io.shareddb.api.compat.LoggedTransactions;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.TransactionCursor;
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.log.archive.TransactionSummary;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * This node's log for those who ask by time. Thread-safe.
+ *
+ * @param archive empty before the node is a member
+ */
+record ArchivedLog(Supplier<Optional<LogArchive>> archive) implements LoggedTransactions {
+    private static final Duration READ = Duration.ofMillis(100);
+    private static final Duration LIMIT = Duration.ofSeconds(5);
+
+    @Override
+    public Optional<Dates> dates() {
+        return archive.get().flatMap(log -> read(log, log.firstSeq(), 0, Long.MAX_VALUE, 1).stream()
+                .findFirst()
+                .map(first -> new Dates(first.timestamp(), log.committed().timestampMillis())));
+    }
+
+    @Override
+    public List<Entry> between(long startMillis, long endMillis, int most) {
+        return archive.get()
+                .map(log -> read(log, log.seqBefore(startMillis) + 1, startMillis, endMillis, most))
+                .orElse(List.of());
+    }
+
+    private static List<Entry> read(LogArchive log, long from, long startMillis, long endMillis, int most) {
+        List<Entry> entries = new ArrayList<>();
+        long last = log.committed().seq();
+        long deadline = System.nanoTime() + LIMIT.toNanos();
+        if (from > last) {
+            return entries;
+        }
+        try (TransactionCursor cursor = log.read(from)) {
+            TransactionRecord next = cursor.next(READ);
+            while (next != null && next.timestampMillis() < endMillis && System.nanoTime() - deadline < 0) {
+                if (next.timestampMillis() >= startMillis) {
+                    entries.add(new Entry(next.seq(), TransactionSummary.contentOf(next), next.timestampMillis()));
+                }
+                next = entries.size() == most || next.seq() == last ? null : cursor.next(READ);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return entries;
+    }
+}

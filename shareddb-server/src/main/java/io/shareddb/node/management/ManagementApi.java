@@ -1,0 +1,226 @@
+package io.shareddb.node.management;
+
+import io.shareddb.api.audit.AuditWriter;
+import io.shareddb.api.backup.BackupFeature;
+import io.shareddb.api.changes.ChangeEndpoints;
+import io.shareddb.api.check.CheckEndpoints;
+import io.shareddb.api.check.CheckTimer;
+import io.shareddb.api.check.SelfCheck;
+import io.shareddb.api.cluster.HttpPeerClient;
+import io.shareddb.api.compat.OriginalBackupEndpoints;
+import io.shareddb.api.compat.OriginalEndpoints;
+import io.shareddb.api.data.DataEndpoints;
+import io.shareddb.api.data.SqlConnections;
+import io.shareddb.api.diagnostics.DiagnosticsEndpoints;
+import io.shareddb.api.endpoint.EndpointGroup;
+import io.shareddb.api.endpoint.NodeRequests;
+import io.shareddb.api.history.HistoryEndpoints;
+import io.shareddb.api.history.OriginEndpoints;
+import io.shareddb.api.history.OutcomeEndpoints;
+import io.shareddb.api.management.ManagementServer;
+import io.shareddb.api.management.ManagementService;
+import io.shareddb.api.management.NodeDetails;
+import io.shareddb.api.management.TimingsSource;
+import io.shareddb.api.monitoring.ClusterMonitor;
+import io.shareddb.cluster.member.Member;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.node.admin.Diagnostics;
+import io.shareddb.node.admin.EngineVariables;
+import io.shareddb.node.admin.PeerRequests;
+import io.shareddb.node.admin.ProxySqlConnections;
+import io.shareddb.node.admin.RuntimeSettings;
+import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.layout.NodeLayout;
+import io.shareddb.node.lifecycle.Cleanup;
+import io.shareddb.node.member.ClusterMember;
+import io.shareddb.node.proxy.ProxyView;
+import io.shareddb.node.tls.NodeTrust;
+import io.shareddb.proxy.mysql.MySqlProxy;
+import io.shareddb.proxy.mysql.accounts.EngineAccounts;
+import io.shareddb.proxy.mysql.auth.ClientAddresses;
+import io.shareddb.proxy.mysql.history.NodeHistory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The management API of a node, put together from its features. Thread-safe.
+ *
+ * @param server listens already
+ * @param monitor is the node's to start
+ * @param audit records changes
+ */
+public record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWriter audit) {
+
+    /**
+     * What the API needs of its node.
+     *
+     * @param member empty until the node has joined its cluster
+     * @param clients who may connect
+     * @param tls for the admin port; empty if it speaks only plain HTTP
+     */
+    public record Node(
+            RuntimeSettings settings,
+            ManagementService service,
+            Supplier<Optional<ClusterMember>> member,
+            MySqlProxy proxy,
+            ProxyView view,
+            HttpPeerClient peers,
+            NodeTrust trust,
+            ClientAddresses clients,
+            Optional<SSLContext> tls)
+            implements ProxySqlConnections.Naming {
+        NodeConfig config() {
+            return settings.now();
+        }
+
+        NodeLayout layout() {
+            return new NodeLayout(config().dataDirectory());
+        }
+
+        InetSocketAddress address(int port) {
+            return new InetSocketAddress(config().ports().bindAddress(), port);
+        }
+
+        List<Member> members() {
+            return member.get().map(ClusterMember::members).orElse(List.of());
+        }
+
+        Optional<LogArchive> archive() {
+            return member.get().map(ClusterMember::archive);
+        }
+
+        Optional<NodeId> leaderId() {
+            return Optional.ofNullable(service.status().leader());
+        }
+
+        String nameOf(NodeId id) {
+            return member.get()
+                    .flatMap(joined -> joined.member(id))
+                    .map(Member::name)
+                    .orElse(id.value());
+        }
+
+        @Override
+        public String own() {
+            return service.member().name();
+        }
+
+        @Override
+        public String leader() {
+            return leaderId().map(this::nameOf).orElse("");
+        }
+
+        @Override
+        public boolean leads() {
+            return service.status().state() == NodeState.LEADING;
+        }
+    }
+
+    /** @param cleanup gets what has to be closed */
+    public static ManagementApi start(Node node, Cleanup cleanup) throws IOException {
+        ManagementService service = node.service();
+        MySqlProxy proxy = node.proxy();
+        NodeRequests nodes = new PeerRequests(service.member().id(), node::leaderId, node::members, node.peers());
+        ProxySqlConnections data = connections(node, cleanup);
+        TimingsSource timings = new CommitStages(
+                () -> node.member().get().flatMap(ClusterMember::captureTimings),
+                () -> node.member().get().map(ClusterMember::logTimings),
+                proxy::metrics);
+        ClusterFeatures cluster = clusterFeatures(node, nodes, timings, cleanup);
+        // With sessions of its own, so that long queries hold up neither logins nor the audit log.
+        ApiAccess access = ApiAccess.of(node, connections(node, cleanup), nodes, cluster.monitor(), cleanup);
+        NodeActivity activity = cleanup.add(
+                "activity", new NodeActivity(node.own(), proxy, node.view()::activity, nodes, node::nameOf));
+
+        List<EndpointGroup> features = new ArrayList<>(access.endpoints());
+        features.addAll(cluster.groups());
+        features.add(selfCheck(node, nodes, cluster, cleanup));
+        features.add(new DiagnosticsEndpoints(Diagnostics.of(node.layout(), node.config())));
+        BackupFeature backups = cleanup.add(
+                "backups",
+                new BackupFeature(
+                        new NodeBackups(node, data),
+                        cluster.monitor(),
+                        nodes,
+                        cluster.operations(),
+                        EndpointGroup.find(features, "PATCH", "/v1/settings")));
+        features.addAll(backups.endpoints());
+        features.add(new OriginalBackupEndpoints(backups.endpoints()));
+        features.add(new DataEndpoints(data, backups::at));
+        features.addAll(history(node, nodes, data));
+        features.add(new ChangeEndpoints(
+                node::archive, () -> node.view().refusesReads().isPresent()));
+        features.add(activity.sessions());
+        features.add(activity.statements());
+        features.add(new OriginalEndpoints(service, new ArchivedLog(node::archive), access.endpoints()));
+
+        ManagementServer server = new ManagementServer(
+                node.address(node.config().ports().ui()),
+                access.access(),
+                service,
+                timings,
+                cleanup.add("metrics", activity.metrics(service, timings))::text,
+                ManagementApi.class.getClassLoader(),
+                nodes,
+                features);
+        return new ManagementApi(
+                cleanup.add("management API", server),
+                cluster.monitor(),
+                access.access().audit().orElseThrow());
+    }
+
+    private static List<EndpointGroup> history(Node node, NodeRequests nodes, SqlConnections data) {
+        ProxyView view = node.view();
+        OriginEndpoints origins =
+                new OriginEndpoints(() -> view.nodeHistory().map(NodeHistory::origins), nodes, node::nameOf);
+        return List.of(
+                new HistoryEndpoints(
+                        () -> view.nodeHistory().map(NodeHistory::transactions), origins, data, Clock.systemUTC()),
+                origins,
+                new OutcomeEndpoints(() -> view.nodeHistory().map(NodeHistory::outcomes)));
+    }
+
+    private static ProxySqlConnections connections(Node node, Cleanup cleanup) {
+        return cleanup.add(
+                "SQL connections",
+                new ProxySqlConnections(
+                        node.address(node.proxy().port()), node.proxy().apiLogin(), node));
+    }
+
+    private static ClusterFeatures clusterFeatures(
+            Node node, NodeRequests nodes, TimingsSource timings, Cleanup cleanup) {
+        EngineVariables variables =
+                new EngineVariables(() -> node.view().accounts().map(EngineAccounts.Source::administration));
+        return ClusterFeatures.of(
+                node.service(),
+                new NodeUsage(node.proxy(), node.member(), node.layout().data()),
+                nodes,
+                node.settings(),
+                () -> NodeDetails.of(timings.timings(), variables.read()),
+                node.layout(),
+                cleanup);
+    }
+
+    private static EndpointGroup selfCheck(Node node, NodeRequests nodes, ClusterFeatures cluster, Cleanup cleanup) {
+        Clock clock = Clock.systemUTC();
+        SelfCheck check = new SelfCheck(
+                node.service(),
+                () -> node.member().get().flatMap(ClusterMember::checkedEngine),
+                cluster.monitor(),
+                nodes,
+                node.settings().store(),
+                clock);
+        cleanup.add(
+                "self-check",
+                new CheckTimer(check, () -> node.config().check(), cluster.monitor(), cluster.operations(), clock));
+        return new CheckEndpoints(check, cluster.operations(), nodes);
+    }
+}

@@ -1,0 +1,73 @@
+package io.shareddb.node.management;
+
+import io.shareddb.api.activity.SessionEndpoints;
+import io.shareddb.api.activity.StatementEndpoints;
+import io.shareddb.api.endpoint.NodeRequests;
+import io.shareddb.api.management.ManagementService;
+import io.shareddb.api.management.TimingsSource;
+import io.shareddb.log.NodeId;
+import io.shareddb.node.admin.AccountRights;
+import io.shareddb.node.admin.ClientSessions;
+import io.shareddb.node.admin.CountedStatements;
+import io.shareddb.node.admin.DurationMetrics;
+import io.shareddb.node.admin.EngineMonitor;
+import io.shareddb.node.admin.NodeMetrics;
+import io.shareddb.node.admin.SlowStatementWatch;
+import io.shareddb.proxy.mysql.MySqlProxy;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** What a node tells of its clients and their statements. Thread-safe. */
+final class NodeActivity implements AutoCloseable {
+    private final String name;
+    private final MySqlProxy proxy;
+    private final NodeRequests nodes;
+    private final Function<NodeId, String> names;
+    private final AccountRights rights;
+    private final EngineMonitor engine;
+    private final SlowStatementWatch watch;
+
+    /**
+     * Begins to watch slow statements.
+     *
+     * @param name of the node
+     * @param engine where it tells what it does; empty while it does not run
+     * @param names of nodes, for people
+     */
+    NodeActivity(
+            String name,
+            MySqlProxy proxy,
+            Supplier<Optional<EngineMonitor.Source>> engine,
+            NodeRequests nodes,
+            Function<NodeId, String> names) {
+        this.name = name;
+        this.proxy = proxy;
+        this.nodes = nodes;
+        this.names = names;
+        this.rights = new AccountRights(proxy.accounts());
+        this.engine = new EngineMonitor(engine);
+        this.watch = new SlowStatementWatch(proxy.monitor(), proxy.statistics(), this.engine);
+    }
+
+    SessionEndpoints sessions() {
+        return new SessionEndpoints(new ClientSessions(name, proxy.monitor(), rights, engine), nodes, names);
+    }
+
+    StatementEndpoints statements() {
+        return new StatementEndpoints(new CountedStatements(name, proxy.statistics(), rights), nodes, names);
+    }
+
+    /** The caller's to close. */
+    NodeMetrics metrics(ManagementService service, TimingsSource timings) {
+        return new NodeMetrics(
+                new NodeMetrics.Sources(service::status, service::peers, proxy::clientCount, proxy.metrics(), engine),
+                new DurationMetrics(timings, proxy.statistics()));
+    }
+
+    @Override
+    public void close() {
+        watch.close();
+        engine.close();
+    }
+}

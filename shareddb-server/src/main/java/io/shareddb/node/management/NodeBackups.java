@@ -1,0 +1,122 @@
+package io.shareddb.node.management;
+
+import io.shareddb.api.backup.BackupHost;
+import io.shareddb.api.backup.BackupSettings;
+import io.shareddb.api.data.SqlConnections;
+import io.shareddb.api.data.SqlSession;
+import io.shareddb.api.endpoint.Caller;
+import io.shareddb.api.http.Problem;
+import io.shareddb.api.http.ProblemException;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineKind;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.engine.mysql.dump.Account;
+import io.shareddb.engine.mysql.managed.EngineBinaries;
+import io.shareddb.engine.mysql.restore.RestoreFence;
+import io.shareddb.engine.mysql.restore.RestoreTarget;
+import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.node.admin.ProxySqlConnections;
+import io.shareddb.node.engine.AdministrationPool;
+import io.shareddb.node.engine.EngineChoice;
+import io.shareddb.node.member.ClusterMember;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Optional;
+
+/** What backups and restores get from their node. Thread-safe. */
+record NodeBackups(ManagementApi.Node node, ProxySqlConnections connections) implements BackupHost {
+    @Override
+    public BackupSettings settings() {
+        return node.config().backups();
+    }
+
+    @Override
+    public String defaultDatabase() {
+        return node.config().access().initialDatabase().orElse("");
+    }
+
+    @Override
+    public Path scratchDirectory() {
+        return node.layout().scratch();
+    }
+
+    @Override
+    public long reserveBytes() {
+        return 2 * node.config().storage().refuseBytes();
+    }
+
+    @Override
+    public LogArchive archive() {
+        return node.archive()
+                .orElseThrow(() -> new ProblemException(Problem.unavailable(node.own() + " is not in a cluster yet")));
+    }
+
+    @Override
+    public boolean beganEmpty() {
+        return node.member().get().filter(ClusterMember::beganEmpty).isPresent();
+    }
+
+    @Override
+    public EngineProcess engine() {
+        return node.member().get().flatMap(ClusterMember::copyableEngine).orElseThrow(this::notReady);
+    }
+
+    private ProblemException notReady() {
+        return new ProblemException(
+                Problem.unavailable(node.own() + " has no ready engine, or is becoming the leader"));
+    }
+
+    @Override
+    public ScratchEngine.Program scratchProgram() {
+        EngineKind needed = Optional.ofNullable(node.service().status().engine())
+                .orElseThrow(this::notReady)
+                .kind();
+        String found;
+        try {
+            EngineBinaries binaries = EngineChoice.binaries(node.config().engine());
+            if (binaries.kind().fits(needed)) {
+                return new ScratchEngine.Program(
+                        binaries, node.config().engine().cache(), new AdministrationPool());
+            }
+            found = "it has " + binaries.describe();
+        } catch (EngineException e) {
+            found = String.valueOf(e.getMessage());
+        }
+        throw new ProblemException(new Problem(
+                409,
+                "no-scratch-engine",
+                "This needs a scratch engine",
+                node.own() + " has no " + needed.series() + " server program for a scratch engine: " + found,
+                "Install the server program on the node's machine, and set ENGINE_BINARY to its path."));
+    }
+
+    @Override
+    public boolean leads() {
+        return node.view().role().writable();
+    }
+
+    @Override
+    public RestoreFence fence() {
+        return node.view().fence();
+    }
+
+    @Override
+    public RestoreTarget restoreTarget() {
+        EngineProcess engine = engine();
+        return new RestoreTarget(
+                engine.access(),
+                engine.family().statements(),
+                connections::openBulk,
+                fence(),
+                () -> archive().committed().seq(),
+                new Account(node.config().access().user(), "%"));
+    }
+
+    @Override
+    public SqlSession connect(InetSocketAddress server, Caller caller, SqlConnections.Options options)
+            throws SQLException {
+        return connections.open(server, caller, options);
+    }
+}

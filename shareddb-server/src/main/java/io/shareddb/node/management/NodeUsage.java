@@ -1,0 +1,106 @@
+package io.shareddb.node.management;
+
+import io.shareddb.api.monitoring.NodeCounters;
+import io.shareddb.engine.mysql.capture.CommitTimings;
+import io.shareddb.node.member.ClusterMember;
+import io.shareddb.proxy.config.ProxyMetrics.Counters;
+import io.shareddb.proxy.mysql.MySqlProxy;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.HdrHistogram.Histogram;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What this node's clients do, and the room that its engine takes. Asked by one thread. */
+final class NodeUsage implements NodeCounters {
+    private static final Logger log = LoggerFactory.getLogger(NodeUsage.class);
+    private static final Duration MEASURE_AGAIN = Duration.ofMinutes(1);
+
+    private final MySqlProxy proxy;
+    private final Supplier<Optional<ClusterMember>> member;
+    private final Path data;
+    private long dataBytes;
+    private long measuredNanos = System.nanoTime() - MEASURE_AGAIN.toNanos();
+
+    /**
+     * Of this node.
+     *
+     * @param member empty before it is one
+     * @param data the engine's files; there are none if somebody else runs the engine
+     */
+    NodeUsage(MySqlProxy proxy, Supplier<Optional<ClusterMember>> member, Path data) {
+        this.proxy = proxy;
+        this.member = member;
+        this.data = data;
+    }
+
+    @Override
+    public int clients() {
+        return proxy.clientCount();
+    }
+
+    @Override
+    public long reads() {
+        Counters counters = proxy.metrics().counters();
+        return counters.localStatements() + counters.leaderStatements() - counters.passedOks() - counters.heldOks();
+    }
+
+    @Override
+    public int waiting() {
+        return proxy.metrics().waitingForLeader.intValue();
+    }
+
+    @Override
+    public Histogram commits() {
+        return member.get()
+                .flatMap(ClusterMember::captureTimings)
+                .map(CommitTimings::log)
+                .orElseGet(() -> new Histogram(2));
+    }
+
+    @Override
+    public long dataBytes() {
+        long now = System.nanoTime();
+        if (now - measuredNanos >= MEASURE_AGAIN.toNanos() && Files.isDirectory(data)) {
+            measuredNanos = now;
+            dataBytes = measure(data);
+        }
+        return dataBytes;
+    }
+
+    private static long measure(Path directory) {
+        long[] bytes = new long[1];
+        try {
+            Files.walkFileTree(directory, new SimpleFileVisitor<>() {
+                @Override
+                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                    bytes[0] += attributes.isRegularFile() ? attributes.size() : 0;
+                    return FileVisitResult.CONTINUE;
+                }
+
+                @Override
+                public FileVisitResult visitFileFailed(Path file, IOException e) { // the engine has deleted it
+                    return FileVisitResult.CONTINUE;
+                }
+            });
+        } catch (IOException e) {
+            log.debug("{} cannot be measured: {}", directory, e.toString());
+        }
+        return bytes[0];
+    }
+
+    @Override
+    public long oldestSeq() {
+        return member.get()
+                .filter(joined -> joined.keeper().members().isPresent()) // the log runs
+                .map(joined -> joined.archive().firstSeq())
+                .orElse(0L);
+    }
+}

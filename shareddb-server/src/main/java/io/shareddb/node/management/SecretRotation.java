@@ -1,0 +1,96 @@
+package io.shareddb.node.management;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.cluster.member.StateStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes a change of {@code CLUSTER_SECRET}. When all reachable members use the same secret, the leader encrypts the
+ * stored data with it and publishes an event. Thread-safe.
+ *
+ * <p>The first and the second round of a change look alike: all nodes have two secrets and agree on the current one.
+ * Each node therefore stores the fingerprint of the secret that it last saw in force.
+ */
+final class SecretRotation implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(SecretRotation.class);
+    private static final String DOCUMENT = "secret-fingerprint";
+    private static final int POLL_SECONDS = 5;
+
+    /** After so many polls a follower assumes that a leader has published the event, and will not repeat it. */
+    private static final int FOLLOWER_POLLS = 12;
+
+    private final String fingerprint;
+    private final String document;
+    private final StateStore store;
+    private final Cluster cluster;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("secret-rotation", true));
+
+    private long agreedPolls; // in a row; the polling thread only
+
+    /** The cluster as a rotation needs it. All methods may block. */
+    interface Cluster {
+        boolean leads();
+
+        /** Returns the fingerprints of the current secrets of the other members that answer. */
+        List<String> peerFingerprints();
+
+        /** Encrypts everything with this node's current secret. */
+        void reencrypt();
+
+        /** Tells administrators that the previous secret is no longer needed. */
+        void announce();
+    }
+
+    SecretRotation(String fingerprint, StateStore store, Cluster cluster) {
+        this.fingerprint = fingerprint;
+        this.document = "{\"fingerprint\":\"" + fingerprint + "\"}";
+        this.store = store;
+        this.cluster = cluster;
+    }
+
+    /** Polls in the background if the node has two secrets. A node's only or first secret is the one in force. */
+    void start(boolean twoSecrets) {
+        if (twoSecrets ? store.read(DOCUMENT).isEmpty() : !isInForce()) {
+            store.write(DOCUMENT, document);
+        }
+        if (twoSecrets) {
+            var unused = thread.scheduleWithFixedDelay(this::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    private boolean isInForce() {
+        return store.read(DOCUMENT).equals(Optional.of(document));
+    }
+
+    /** Runs one step. A node with the old secret may still write, so the leader repeats the encryption. */
+    void poll() {
+        try {
+            boolean agreed = cluster.peerFingerprints().stream().allMatch(fingerprint::equals);
+            agreedPolls = agreed ? agreedPolls + 1 : 0;
+            boolean leads = cluster.leads();
+            if (agreed && leads) {
+                cluster.reencrypt();
+            }
+            if (agreed && (leads || agreedPolls >= FOLLOWER_POLLS) && !isInForce()) {
+                store.write(DOCUMENT, document);
+                if (leads) {
+                    cluster.announce();
+                }
+            }
+        } catch (RuntimeException e) { // for example, the leader has changed
+            log.info("cannot re-encrypt the stored secrets; will retry: {}", e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,82 @@
+package io.shareddb.node.member;
+
+import io.netty.channel.EventLoopGroup;
+import io.shareddb.cluster.role.CaptureSession;
+import io.shareddb.cluster.role.Captures;
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.mysql.capture.Capture;
+import io.shareddb.engine.mysql.capture.CaptureConfig;
+import io.shareddb.engine.mysql.capture.CommitTimings;
+import io.shareddb.engine.mysql.flavor.MySqlFlavor;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.archive.Committed;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.position.EnginePosition;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Connects this node's engine to its log when it leads. Thread-safe. */
+final class CaptureLink implements Captures {
+    private static final long CONNECT_SECONDS = 5;
+
+    private final NodeId own;
+    private final MySqlFlavor family;
+    private final EventLoopGroup loops;
+    private final ReplicatedLog log;
+    private final LogArchive archive;
+    private volatile @Nullable CommitTimings timings;
+
+    /** @param loops of which one loop is used at a time, best the log's own */
+    CaptureLink(NodeId own, MySqlFlavor family, EventLoopGroup loops, ReplicatedLog log, LogArchive archive) {
+        this.own = own;
+        this.family = family;
+        this.loops = loops;
+        this.log = log;
+        this.archive = archive;
+    }
+
+    /** Of the newest session; empty before the first. */
+    Optional<CommitTimings> timings() {
+        return Optional.ofNullable(timings);
+    }
+
+    @Override
+    public CaptureSession connect(long epoch, EngineAccess engine, Consumer<Throwable> lost) {
+        Committed committed = archive.committed();
+        EnginePosition base = committed.epoch() == 0 // what it begins with was judged before it could lead
+                ? family.administer(engine).state().applied()
+                : committed.position();
+        AtomicBoolean connected = new AtomicBoolean();
+        Capture capture = new Capture(CaptureConfig.of(family, engine), loops, log, archive, cause -> {
+            if (connected.get()) {
+                lost.accept(cause);
+            }
+        });
+        CompletableFuture<Void> connecting = capture.connect(base)
+                .thenRun(() -> {
+                    connected.set(true);
+                    timings = capture.timings();
+                })
+                .toCompletableFuture()
+                .orTimeout(CONNECT_SECONDS, TimeUnit.SECONDS);
+        return new CaptureSession() {
+            @Override
+            public CompletionStage<Void> openEpoch() {
+                return connecting
+                        .thenCompose(done -> capture.open(epoch, own, base))
+                        .thenAccept(position -> {});
+            }
+
+            @Override
+            public void close() {
+                capture.close();
+            }
+        };
+    }
+}

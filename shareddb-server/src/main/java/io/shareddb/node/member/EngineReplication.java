@@ -1,0 +1,61 @@
+package io.shareddb.node.member;
+
+import io.netty.channel.EventLoopGroup;
+import io.shareddb.engine.EngineProcess;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.ReplicatedLog;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.node.config.NodeConfig;
+import io.shareddb.protocol.transport.EventLoops;
+import java.util.concurrent.TimeUnit;
+
+/** A node's engine, and what connects it to the log: capture while it leads, relay while it follows. Thread-safe. */
+final class EngineReplication implements AutoCloseable {
+    private final EngineProcess engine;
+    private final EventLoopGroup loops;
+    private final RelayLink relay;
+    private final CaptureLink captures;
+
+    /**
+     * Puts together; nothing runs.
+     *
+     * @param engine closed with this
+     * @param logLoop the log's own, for the capture
+     */
+    EngineReplication(
+            NodeConfig config,
+            EngineProcess engine,
+            NodeId own,
+            ReplicatedLog log,
+            LogArchive archive,
+            EventLoopGroup logLoop) {
+        this.engine = engine;
+        loops = EventLoops.start(1, config.nodeName() + "-relay");
+        engine.knowCommitted(() -> archive.knownPosition(engine.family()));
+        relay = new RelayLink(engine, config.engine().relayHost(), archive, loops);
+        captures = new CaptureLink(own, engine.family(), logLoop, log, archive);
+    }
+
+    EngineProcess engine() {
+        return engine;
+    }
+
+    RelayLink relay() {
+        return relay;
+    }
+
+    CaptureLink captures() {
+        return captures;
+    }
+
+    /** Of connections to the engine; the log goes on. */
+    void closeRelay() {
+        relay.close();
+    }
+
+    @Override
+    public void close() {
+        engine.close();
+        loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,54 @@
+package io.shareddb.node.member;
+
+import io.shareddb.cluster.member.LocalNode;
+import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.Folders;
+import io.shareddb.node.layout.NodeLayout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log and the indexes that a node has given up: laid aside before it begins others, deleted when it votes again.
+ * One thread.
+ */
+public record RetiredLog(NodeLayout layout) {
+    private static final Logger logger = LoggerFactory.getLogger(RetiredLog.class);
+
+    /**
+     * Makes room for the log of a node that comes back under another id. Can be repeated: what lies there then is only
+     * what an attempt to come back had begun.
+     */
+    public void layAside(LocalNode.Former former) throws IOException {
+        Path place = layout.former().resolve(former.id().value());
+        if (!Files.exists(place)) {
+            delete();
+            DurableFiles.createDirectories(place);
+        }
+        for (Path directory : new Path[] {layout.log(), layout.archive()}) {
+            Path target = place.resolve(directory.getFileName());
+            if (!Files.exists(directory)) {
+                continue;
+            }
+            if (Files.exists(target)) {
+                Folders.wipe(directory);
+            } else {
+                DurableFiles.move(directory, target);
+                logger.info("{} of {} was moved to {}", directory.getFileName(), former.id(), place);
+            }
+        }
+    }
+
+    /** Its successor is whole. */
+    void delete() throws IOException {
+        if (Files.exists(layout.former())) {
+            try (Stream<Path> kept = Files.list(layout.former())) {
+                logger.info("deleted the former Raft logs {}", kept.toList());
+            }
+            Folders.delete(layout.former());
+        }
+    }
+}

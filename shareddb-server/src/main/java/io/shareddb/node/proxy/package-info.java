@@ -1,0 +1,5 @@
+/** Gives the MySQL proxy its configuration and its view of the node. */
+@NullMarked
+package io.shareddb.node.proxy;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,92 @@
+package io.shareddb.node.tls;
+
+import io.shareddb.api.access.Sealer;
+import io.shareddb.cluster.member.ClusterSecret;
+import io.shareddb.cluster.member.ClusterSecret.Purpose;
+import io.shareddb.log.tls.NodeTls;
+import io.shareddb.node.config.NodeConfig;
+import io.shareddb.node.config.TrustConfig;
+import io.shareddb.node.layout.ClusterSecretFile;
+import io.shareddb.proxy.mysql.auth.PeerCredentials;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node shows to other nodes, and what it asks of them.
+ *
+ * @param tls between operators; empty: anybody who reaches the ports is taken for a node
+ * @param peers between proxies
+ * @param secrets the cluster's, and another one while it is changed
+ */
+public record NodeTrust(Optional<NodeTls> tls, PeerCredentials peers, List<ClusterSecret> secrets) {
+    private static final Logger log = LoggerFactory.getLogger(NodeTrust.class);
+    private static final Duration EXPIRES_SOON = Duration.ofDays(30);
+
+    /**
+     * As its settings say; a node alone that has no secret makes one. Takes some tenths of a second.
+     *
+     * @throws IOException if there are certificates that cannot be used, naming the file, or no secret can be kept
+     */
+    public static NodeTrust of(NodeConfig config) throws IOException {
+        TrustConfig trust = config.trust();
+        String cluster = config.cluster().name();
+        String text = trust.secret().isPresent()
+                ? trust.secret().get().value()
+                : Files.readString(ClusterSecretFile.findOrMake(config.dataDirectory()))
+                        .strip();
+        ClusterSecret secret = new ClusterSecret(text, cluster);
+        Optional<ClusterSecret> previous = trust.previous().map(other -> new ClusterSecret(other.value(), cluster));
+        Optional<NodeTls> tls = Optional.empty();
+        if (trust.tls() && trust.files().isPresent()) {
+            tls = Optional.of(ofFiles(config.nodeName(), trust.files().get()));
+        } else if (trust.tls()) {
+            tls = Optional.of(NodeTls.ofSecret(
+                    config.nodeName(),
+                    secret.key(Purpose.NODE_AUTHORITY),
+                    previous.map(other -> other.key(Purpose.NODE_AUTHORITY))));
+        } else {
+            log.warn(
+                    "{} trusts every connection to its port {} as a node, because CLUSTER_TLS=off",
+                    config.nodeName(),
+                    config.ports().api());
+        }
+        return new NodeTrust(
+                tls,
+                PeerCredentials.of(peerKey(secret), previous.map(NodeTrust::peerKey)),
+                Stream.concat(Stream.of(secret), previous.stream()).toList());
+    }
+
+    /** Returns a text that identifies the current secret, and reveals no key. */
+    public String fingerprint() {
+        return HexFormat.of().formatHex(secrets.get(0).key(Purpose.FINGERPRINT), 0, 8);
+    }
+
+    /** Encrypts for nodes of the cluster alone. */
+    public Sealer sealer(Purpose purpose) {
+        return new Sealer(secrets.stream().map(secret -> secret.key(purpose)).toList());
+    }
+
+    private static NodeTls ofFiles(String node, TrustConfig.Files files) throws IOException {
+        NodeTls tls = NodeTls.ofFiles(files.certificate(), files.key(), files.authorities());
+        if (tls.expires().isBefore(Instant.now().plus(EXPIRES_SOON))) {
+            log.warn(
+                    "{} will be refused by the other nodes after {}, when its certificate {} expires",
+                    node,
+                    tls.expires(),
+                    files.certificate());
+        }
+        return tls;
+    }
+
+    private static String peerKey(ClusterSecret secret) {
+        return HexFormat.of().formatHex(secret.key(Purpose.PEER_LOGIN));
+    }
+}
