@@ -49,7 +49,7 @@ final class AuditCommands {
 
     /** {@code shareddb audit list}. */
     @Command(name = "list", description = "List the entries of the audit log, newest first.")
-    static final class Listing extends ClusterCommand {
+    static final class Listing extends ApiCommand {
         @Option(
                 names = "--limit",
                 paramLabel = "ENTRIES",
@@ -68,7 +68,7 @@ final class AuditCommands {
 
     /** {@code shareddb audit export}. */
     @Command(name = "export", description = "Print the whole audit log, so that you can store it elsewhere.")
-    static final class Export extends ClusterCommand {
+    static final class Export extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
             try (BufferedReader lines = new BufferedReader(export(cluster))) {
@@ -86,7 +86,7 @@ final class AuditCommands {
                 "To detect entries that are missing at the end, compare the last hash with a hash that"
                         + " you saved earlier. The exit code is 9 if the verification fails."
             })
-    static final class Verify extends ClusterCommand {
+    static final class Verify extends ApiCommand {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "FILE",

@@ -96,7 +96,7 @@ final class BackupCommands {
 
     /** {@code shareddb backup list}. */
     @Command(name = "list", description = "List the backups on all nodes and in the bucket.")
-    static final class Listing extends ClusterCommand {
+    static final class Listing extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode answer = cluster.call(ApiRequest.get(ALL));
@@ -194,7 +194,7 @@ final class BackupCommands {
             name = "download",
             description = {"Download the file of a backup.", "Run the command again to resume an interrupted download."
             })
-    static final class Download extends ClusterCommand {
+    static final class Download extends ApiCommand {
         @Parameters(paramLabel = "BACKUP", description = WHICH)
         private String backup = "";
 

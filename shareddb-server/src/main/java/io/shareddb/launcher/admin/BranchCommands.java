@@ -46,7 +46,7 @@ final class BranchCommands {
                 "The branch listens on the loopback address of the node that answers. Changes in the"
                         + " branch do not affect the cluster."
             })
-    static final class Create extends ClusterCommand {
+    static final class Create extends ApiCommand {
         @Option(
                 names = "--at",
                 paramLabel = "SEQ|TIME|BACKUP",
@@ -102,7 +102,7 @@ final class BranchCommands {
 
     /** {@code shareddb branch list}. */
     @Command(name = "list", description = "List the branches of the node that answers.")
-    static final class Listing extends ClusterCommand {
+    static final class Listing extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode answer = cluster.call(ApiRequest.get(ALL));

@@ -9,7 +9,7 @@ import java.util.UUID;
 import picocli.CommandLine.Option;
 
 /** A command that changes the cluster or a node. It supports a dry run, and can wait for its operation. */
-abstract class ChangeCommand extends ClusterCommand {
+abstract class ChangeCommand extends ApiCommand {
     @Option(names = "--dry-run", order = 80, description = "Show the effect and any obstacles, but change nothing.")
     private boolean dryRun;
 
@@ -31,10 +31,6 @@ abstract class ChangeCommand extends ClusterCommand {
     /** Whether the command returns before its operation ends, unless {@code --wait} is given. */
     boolean isLong() {
         return false;
-    }
-
-    static ApiRequest ofNode(String method, String node, String action) {
-        return ApiRequest.change(method, "/v1/nodes/" + ApiRequest.encode(node) + action, null);
     }
 
     @Override

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
             "Print the committed row changes in commit order.",
             "If a node fails, the command continues on the next node in --url and prints no change" + " twice."
         })
-final class ChangeStreamCommand extends ClusterCommand {
+final class ChangeStreamCommand extends ApiCommand {
     private static final List<Column> COLUMNS = List.of(
             Column.of("SEQ", "/seq").as(JsonNode::asText),
             Column.of("TYPE", "/type"),

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 
 /** {@code shareddb event list}. */
 @Command(name = "list", description = "List the recent events of the cluster, oldest first.")
-final class EventsCommand extends ClusterCommand {
+final class EventsCommand extends ApiCommand {
     private static final List<Column> COLUMNS = List.of(
             Column.of("AT", "/at").as(Figures::time),
             Column.of("LEVEL", "/level"),

@@ -17,22 +17,12 @@ public final class ManagementCommands {
                         new StatusCommand(),
                         // SQL may begin with a comment, which looks like an option.
                         new CommandLine(new QueryCommand()).setUnmatchedOptionsArePositionalParams(true),
-                        CommandGroup.of(
-                                "cluster",
-                                "Change the leader, check, restore or recover the cluster.",
-                                new SwitchoverCommand(),
-                                new CheckCommand(),
-                                new RestoreCommand(),
-                                recover),
+                        ClusterCommands.group(recover),
                         NodeCommands.group(),
                         SettingCommands.group(),
                         OperationCommands.group(),
                         CommandGroup.of("event", "List the events of the cluster.", new EventsCommand()),
-                        CommandGroup.of(
-                                "session",
-                                "List and kill the sessions of database clients.",
-                                new SessionsCommand(),
-                                new KillCommand()),
+                        SessionCommands.group(),
                         CommandGroup.of(
                                 "statement", "Find the statements that take the most time.", new StatementsCommand()),
                         TransactionCommands.group(),

@@ -8,8 +8,11 @@ import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands of {@code shareddb node}. */
@@ -42,16 +45,16 @@ final class NodeCommands {
                 "List, add, remove, drain and reseed nodes.",
                 new Listing(),
                 new Show(),
-                new AddCommand(),
-                new RemoveCommand(),
-                new DrainCommand(),
-                new ResumeCommand(),
-                new ReseedCommand());
+                new Add(),
+                new Remove(),
+                new Drain(),
+                new Resume(),
+                new Reseed());
     }
 
     /** {@code shareddb node list}. */
     @Command(name = "list", description = "List the nodes with their versions, engines and disks.")
-    static final class Listing extends ClusterCommand {
+    static final class Listing extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode nodes = cluster.call(ApiRequest.get("/v1/cluster")).path("nodes");
@@ -62,7 +65,7 @@ final class NodeCommands {
 
     /** {@code shareddb node show}. */
     @Command(name = "show", description = "Show the details of one node.")
-    static final class Show extends ClusterCommand {
+    static final class Show extends ApiCommand {
         @Parameters(paramLabel = "NODE", description = "The name of the node.")
         private String node = "";
 
@@ -75,6 +78,149 @@ final class NodeCommands {
                 output.section(answer.path("settings"), SETTINGS);
             }
             return ExitCodes.OK;
+        }
+    }
+
+    /** {@code shareddb node add}. */
+    @Command(
+            name = "add",
+            description = {
+                "Add a waiting node to the cluster.",
+                "Start the new node first, with an empty data directory, the cluster's CLUSTER_SECRET"
+                        + " and DISCOVERY=wait. A node that is started with PEERS joins without this command."
+            })
+    static final class Add extends ChangeCommand {
+        @Parameters(
+                paramLabel = "ADDRESS",
+                description = "The host of the new node, or HOST:PORT if its CLUSTER_PORT is not 7071.")
+        private String address = "";
+
+        @Override
+        ApiRequest request() {
+            return ApiRequest.change("POST", "/v1/nodes", Map.of("address", address));
+        }
+
+        @Override
+        boolean isLong() {
+            return true;
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return address + " has joined the cluster";
+        }
+    }
+
+    /** A command that changes the node that its parameter names. */
+    abstract static class NodeChange extends ChangeCommand {
+        @Parameters(paramLabel = "NODE", description = "The name of the node.")
+        String node = "";
+
+        ApiRequest toNode(String method, String action) {
+            return ApiRequest.change(method, "/v1/nodes/" + ApiRequest.encode(node) + action, null);
+        }
+    }
+
+    /** {@code shareddb node remove}. */
+    @Command(
+            name = "remove",
+            description = {
+                "Remove a node from the cluster permanently.",
+                "The node may be running or down. If it is the leader, the cluster performs a"
+                        + " switchover first. A removed node stops serving clients, and can rejoin only with an"
+                        + " empty data directory."
+            })
+    static final class Remove extends NodeChange {
+        @Option(
+                names = "--force",
+                description = "Remove the node even if the remaining nodes have no quorum. Writes then stop until"
+                        + " enough nodes are up.")
+        private boolean force;
+
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
+        @Override
+        ApiRequest request() {
+            ApiRequest removal = toNode("DELETE", "");
+            return force ? removal.with("force", true) : removal;
+        }
+
+        @Override
+        void confirm(Output output) {
+            confirmation.ask(output, "This permanently removes " + node + " from the cluster.");
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return node + " is removed";
+        }
+    }
+
+    /** {@code shareddb node drain}. */
+    @Command(
+            name = "drain",
+            description = {
+                "Prepare a node for maintenance.",
+                "A drained node hands over leadership and does not become the leader. Its /readyz probe"
+                        + " fails until you resume or restart the node. The node continues to serve connected"
+                        + " clients."
+            })
+    static final class Drain extends NodeChange {
+        @Override
+        ApiRequest request() {
+            return toNode("POST", "/drain");
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return node + " is drained";
+        }
+    }
+
+    /** {@code shareddb node resume}. */
+    @Command(name = "resume", description = "Return a drained node to normal service.")
+    static final class Resume extends NodeChange {
+        @Override
+        ApiRequest request() {
+            return toNode("POST", "/resume");
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return node + " is resumed";
+        }
+    }
+
+    /** {@code shareddb node reseed}. */
+    @Command(
+            name = "reseed",
+            description = {
+                "Replace a node's data with a copy from another node.",
+                "The node serves no reads until the reseed is complete."
+            })
+    static final class Reseed extends NodeChange {
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
+        @Override
+        ApiRequest request() {
+            return toNode("POST", "/reseed");
+        }
+
+        @Override
+        void confirm(Output output) {
+            confirmation.ask(output, "This deletes the data of " + node + " and copies it again from another node.");
+        }
+
+        @Override
+        boolean isLong() {
+            return true;
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return node + " is reseeded";
         }
     }
 }

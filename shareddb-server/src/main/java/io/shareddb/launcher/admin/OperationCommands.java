@@ -37,7 +37,7 @@ final class OperationCommands {
 
     /** {@code shareddb operation list}. */
     @Command(name = "list", description = "List the running and recently finished operations.")
-    static final class Listing extends ClusterCommand {
+    static final class Listing extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode answer = cluster.call(ApiRequest.get("/v1/operations"));
@@ -48,7 +48,7 @@ final class OperationCommands {
 
     /** {@code shareddb operation show}. */
     @Command(name = "show", description = "Show the state of one operation.")
-    static final class Show extends ClusterCommand {
+    static final class Show extends ApiCommand {
         @Parameters(paramLabel = "ID", description = "The ID from 'shareddb operation list'.")
         private String id = "";
 
@@ -68,7 +68,7 @@ final class OperationCommands {
 
     /** {@code shareddb operation cancel}. */
     @Command(name = "cancel", description = "Cancel an operation, if its current phase allows that.")
-    static final class Cancel extends ClusterCommand {
+    static final class Cancel extends ApiCommand {
         @Parameters(paramLabel = "ID", description = "The ID from 'shareddb operation list'.")
         private String id = "";
 

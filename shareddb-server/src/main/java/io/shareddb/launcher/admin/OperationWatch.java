@@ -79,7 +79,7 @@ final class OperationWatch {
                 throw new CommandException(
                         late
                                 ? ExitCodes.NOT_READY
-                                : ClusterCommand.exitCode(problem.path("status").asInt(500)),
+                                : ApiCommand.exitCode(problem.path("status").asInt(500)),
                         title + " failed: "
                                 + problem.path("detail")
                                         .asText(operation.path("phase").asText()));

@@ -45,7 +45,7 @@ final class SecretCommands {
 
     /** {@code shareddb secret list}. */
     @Command(name = "list", description = "List the secrets without their values.")
-    static final class Listing extends ClusterCommand {
+    static final class Listing extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode answer = cluster.call(ApiRequest.get("/v1/secrets"));
@@ -56,7 +56,7 @@ final class SecretCommands {
 
     /** {@code shareddb secret get}. */
     @Command(name = "get", description = "Print the value of a secret.")
-    static final class Get extends ClusterCommand {
+    static final class Get extends ApiCommand {
         @Parameters(paramLabel = "SECRET", description = "The name of the secret.")
         private String name = "";
 
@@ -82,7 +82,7 @@ final class SecretCommands {
                 "The command prompts for the value on a terminal. Otherwise, it reads standard input"
                         + " and removes one trailing line break."
             })
-    static final class Set extends ClusterCommand {
+    static final class Set extends ApiCommand {
         @Parameters(paramLabel = "SECRET", description = "The name of the secret.")
         private String name = "";
 

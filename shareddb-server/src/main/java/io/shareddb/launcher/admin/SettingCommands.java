@@ -49,7 +49,7 @@ final class SettingCommands {
 
     /** {@code shareddb setting list}. */
     @Command(name = "list", description = "List the settings with their values and sources.")
-    static final class Listing extends ClusterCommand {
+    static final class Listing extends ApiCommand {
         @Parameters(arity = "0..1", paramLabel = "SETTING", description = "List only the setting with this name.")
         private @Nullable String name;
 
@@ -108,7 +108,7 @@ final class SettingCommands {
 
     /** {@code shareddb setting access}. */
     @Command(name = "access", description = "List the addresses that may connect, and the certificates in use.")
-    static final class Access extends ClusterCommand {
+    static final class Access extends ApiCommand {
         private static final List<Column> RULES = List.of(
                 Column.of("ADDRESS", "/address"),
                 Column.of("PORTS", "/ports"),
@@ -129,7 +129,7 @@ final class SettingCommands {
 
     /** {@code shareddb setting check-address}. */
     @Command(name = "check-address", description = "Show whether a client address may connect, and which rule applies.")
-    static final class CheckAddress extends ClusterCommand {
+    static final class CheckAddress extends ApiCommand {
         @Parameters(paramLabel = "ADDRESS", description = "An IP address, such as 10.0.4.31.")
         private String address = "";
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
             "List the statements that took the most time in total.",
             "Statements that differ only in their values count as one."
         })
-final class StatementsCommand extends ClusterCommand {
+final class StatementsCommand extends ApiCommand {
     private static final List<Column> KINDS = List.of(
             Column.of("COUNT", "/count"),
             Column.of("TOTAL", "/totalSeconds").as(Figures::seconds),

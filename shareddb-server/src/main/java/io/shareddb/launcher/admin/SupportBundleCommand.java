@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "The file contains no passwords, keys, secrets or rows. Log messages name accounts,"
                     + " addresses and tables, so review the file before you publish it."
         })
-final class SupportBundleCommand extends ClusterCommand {
+final class SupportBundleCommand extends ApiCommand {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 

@@ -37,7 +37,7 @@ final class TokenCommands {
 
     /** {@code shareddb token list}. */
     @Command(name = "list", description = "List the API tokens without their values.")
-    static final class Listing extends ClusterCommand {
+    static final class Listing extends ApiCommand {
         @Override
         int run(ManagementClient cluster, Output output) throws InterruptedException {
             JsonNode answer = cluster.call(ApiRequest.get("/v1/tokens"));
@@ -53,7 +53,7 @@ final class TokenCommands {
                 "Create an API token and print it.",
                 "Save the output, because the cluster cannot show the API token again."
             })
-    static final class Create extends ClusterCommand {
+    static final class Create extends ApiCommand {
         /** The permissions of an API token. */
         enum Scope {
             secrets,

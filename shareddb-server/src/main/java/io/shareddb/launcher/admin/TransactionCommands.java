@@ -11,10 +11,13 @@ import io.shareddb.launcher.terminal.ExitCodes;
 import io.shareddb.launcher.terminal.Figures;
 import io.shareddb.launcher.terminal.Output;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -45,12 +48,12 @@ final class TransactionCommands {
                 "Search the transaction history, and undo a transaction.",
                 new Listing(),
                 new Show(),
-                new UndoCommand());
+                new Undo());
     }
 
     /** {@code shareddb transaction show}. */
     @Command(name = "show", description = "Show the rows that a transaction changed, before and after.")
-    static final class Show extends ClusterCommand {
+    static final class Show extends ApiCommand {
         @Parameters(paramLabel = "SEQ", description = "The sequence number of the transaction.")
         private String seq = "";
 
@@ -64,7 +67,7 @@ final class TransactionCommands {
 
     /** {@code shareddb transaction list}. */
     @Command(name = "list", description = "List the committed transactions, newest first.")
-    static final class Listing extends ClusterCommand {
+    static final class Listing extends ApiCommand {
 
         @Option(
                 names = "--since",
@@ -203,5 +206,51 @@ final class TransactionCommands {
             }
         }
         return values;
+    }
+
+    /** {@code shareddb transaction undo}. */
+    @Command(
+            name = "undo",
+            description = {
+                "Undo one transaction, and keep all later transactions.",
+                "The cluster commits a new transaction that gives the changed rows their previous values."
+            })
+    static final class Undo extends ChangeCommand {
+        /** The treatment of rows that a later transaction changed. */
+        enum OnConflict {
+            refuse,
+            keep,
+            overwrite
+        }
+
+        @Parameters(paramLabel = "SEQ", description = "The sequence number from 'shareddb transaction list'.")
+        private String seq = "";
+
+        @Option(
+                names = "--on-conflict",
+                paramLabel = "ACTION",
+                defaultValue = "refuse",
+                showDefaultValue = Visibility.ALWAYS,
+                description = "The action if a later transaction changed the same rows: refuse the whole undo, keep"
+                        + " those rows, or overwrite them.")
+        private OnConflict onConflict = OnConflict.refuse;
+
+        @Option(names = "--yes", description = "Has no effect, because this command never asks for confirmation.")
+        private boolean unusedYes;
+
+        @Override
+        ApiRequest request() {
+            return ApiRequest.change(
+                    "POST",
+                    "/v1/transactions/" + ApiRequest.encode(seq) + "/undo",
+                    Map.of("onConflict", onConflict.name().toLowerCase(Locale.ROOT)));
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            long rows = result.path("rows").asLong();
+            return "Transaction " + seq + " is undone. The undo changed " + rows + (rows == 1 ? " row" : " rows")
+                    + " and was committed as transaction " + result.path("seq").asText() + ".";
+        }
     }
 }

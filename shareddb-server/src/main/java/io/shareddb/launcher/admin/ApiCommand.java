@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
             ExitCodes.Help.REFUSED,
             ExitCodes.Help.NOT_ALLOWED
         })
-abstract class ClusterCommand implements Callable<Integer> {
+abstract class ApiCommand implements Callable<Integer> {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",

@@ -1,0 +1,314 @@
+package io.shareddb.launcher.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.shareddb.launcher.client.ApiException;
+import io.shareddb.launcher.client.ApiRequest;
+import io.shareddb.launcher.client.ManagementClient;
+import io.shareddb.launcher.terminal.Column;
+import io.shareddb.launcher.terminal.CommandException;
+import io.shareddb.launcher.terminal.ExitCodes;
+import io.shareddb.launcher.terminal.Figures;
+import io.shareddb.launcher.terminal.Output;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands of {@code shareddb cluster}. */
+final class ClusterCommands {
+    private ClusterCommands() {}
+
+    /** Returns the group, with {@code recover} as its last verb. */
+    static CommandLine group(CommandLine recover) {
+        return CommandGroup.of(
+                "cluster",
+                "Change the leader, check, restore or recover the cluster.",
+                new Switchover(),
+                new Check(),
+                new Restore(),
+                recover);
+    }
+
+    /** {@code shareddb cluster switchover}. */
+    @Command(
+            name = "switchover",
+            description = {
+                "Make another node the leader.",
+                "The command waits until the new leader is ready. Clients pause for a fraction of a"
+                        + " second. A session gets an error if it had state that only the previous leader holds,"
+                        + " such as a temporary table."
+            })
+    static final class Switchover extends ChangeCommand {
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "NODE",
+                description = "The new leader. Default: the most suitable follower.")
+        private @Nullable String node;
+
+        @Option(names = "--force", description = "Interrupt clients that are still busy after three seconds.")
+        private boolean force;
+
+        @Override
+        ApiRequest request() {
+            Map<String, Object> body = new HashMap<>();
+            body.put("to", node);
+            body.put("force", force);
+            return ApiRequest.change("POST", "/v1/cluster/switchover", body);
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return result.path("leader").asText(String.valueOf(node)) + " is the leader";
+        }
+    }
+
+    /** {@code shareddb cluster check}. */
+    @Command(
+            name = "check",
+            description = {
+                "Run a self-check, which compares the data of all nodes.",
+                "The self-check does not block writes. With --wait or --last, the exit code is 9 if the"
+                        + " nodes differ or the comparison is incomplete."
+            },
+            exitCodeList = {
+                ExitCodes.Help.OK,
+                ExitCodes.Help.FAILED,
+                ExitCodes.Help.USAGE,
+                ExitCodes.Help.UNREACHABLE,
+                ExitCodes.Help.REFUSED,
+                ExitCodes.Help.NOT_ALLOWED,
+                ExitCodes.Help.CHECK_FAILED
+            })
+    static final class Check extends ChangeCommand {
+        private static final String PATH = "/v1/check";
+
+        @Option(
+                names = "--repair",
+                description = "Reseed the nodes that differ from the majority. In a script, add --yes.")
+        private boolean repair;
+
+        @Option(names = "--last", description = "Show the report of the last self-check instead of starting one.")
+        private boolean last;
+
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
+        @Override
+        int run(ManagementClient cluster, Output output) throws InterruptedException {
+            if (last && repair) {
+                throw new CommandException(
+                        ExitCodes.USAGE, "--last and --repair were both given (expected: only one of them)");
+            }
+            return last ? print(cluster.call(ApiRequest.get(PATH)), output) : super.run(cluster, output);
+        }
+
+        @Override
+        ApiRequest request() {
+            return ApiRequest.change("POST", PATH, Map.of("repair", repair));
+        }
+
+        @Override
+        void confirm(Output output) {
+            if (repair) {
+                confirmation.ask(output, "This replaces the data of every node that differs from the majority.");
+            }
+        }
+
+        @Override
+        boolean isLong() {
+            return true;
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            return (last ? result.path("endedAt").asText() + ": " : "")
+                    + result.path("summary").asText();
+        }
+
+        @Override
+        int finish(JsonNode operation, ManagementClient cluster, Output output) throws InterruptedException {
+            JsonNode result = operation.path("result");
+            try {
+                JsonNode report = cluster.call(ApiRequest.get(PATH));
+                return print(report.path("endedAt").equals(result.path("endedAt")) ? report : result, output);
+            } catch (ApiException e) { // the details need the scope admin
+                return print(result, output);
+            }
+        }
+
+        private int print(JsonNode report, Output output) {
+            output.answer(report, sentence(report));
+            output.section(
+                    report.path("differences"),
+                    List.of(
+                            Column.of("KIND", "/kind"),
+                            Column.of("NAME", "/name"),
+                            Column.of("DIFFERS IN", "/aspect"),
+                            Column.of("MINORITY", "/minority").as(Check::names),
+                            Column.of("MAJORITY", "/majority").as(Check::names)));
+            output.section(
+                    rows(report),
+                    List.of(
+                            Column.of("TABLE", "/table"),
+                            Column.of("KEY", "/key"),
+                            Column.of("NODE", "/node"),
+                            Column.of("COUNT", "/count"),
+                            Column.of("VALUES", "/values").as(JsonNode::asText)));
+            output.section(
+                    report.path("skipped"),
+                    List.of(
+                            Column.of("NOT COMPARED", "/name"),
+                            Column.of("REASON", "/reason").as(JsonNode::asText)));
+            return Set.of("equal", "repaired").contains(report.path("outcome").asText())
+                    ? ExitCodes.OK
+                    : ExitCodes.CHECK_FAILED;
+        }
+
+        private static JsonNode rows(JsonNode report) {
+            ArrayNode lines = JsonNodeFactory.instance.arrayNode();
+            for (JsonNode difference : report.path("differences")) {
+                String table = difference.path("name").asText();
+                for (JsonNode row : difference.path("rows")) {
+                    row.path("versions").forEach(version -> lines.addObject()
+                            .put("table", table)
+                            .put("key", pairs(row.path("key")))
+                            .put("node", version.path("node").asText())
+                            .put("count", version.path("count").asLong())
+                            .put("values", pairs(version.path("values"))));
+                }
+                if (difference.path("moreRows").asBoolean()) {
+                    lines.addObject().put("table", table).put("key", "(more rows differ)");
+                }
+            }
+            return lines;
+        }
+
+        private static String pairs(JsonNode values) {
+            return values.propertyStream()
+                    .map(column -> column.getKey() + "=" + column.getValue())
+                    .collect(Collectors.joining(", "));
+        }
+
+        private static String names(JsonNode nodes) {
+            return nodes.isEmpty()
+                    ? "none"
+                    : nodes.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
+        }
+    }
+
+    /** {@code shareddb cluster restore}. */
+    @Command(
+            name = "restore",
+            description = {
+                "Restore the data to a transaction, a time or a backup.",
+                "A restore keeps the transaction history, so a second restore can reverse it. Use"
+                        + " --dry-run first to see the rows that would change."
+            })
+    static final class Restore extends ChangeCommand {
+        private static final List<Column> COLUMNS = List.of(
+                Column.of("TABLE", "/name"),
+                Column.of("ACTION", "/action"),
+                Column.of("INSERTS", "/inserted"),
+                Column.of("UPDATES", "/updated"),
+                Column.of("DELETES", "/deleted"));
+
+        @Option(
+                names = "--at",
+                required = true,
+                paramLabel = "SEQ|TIME|BACKUP",
+                description = "A sequence number, a time such as 2026-12-01T10:00Z, or the ID or name of a backup.")
+        private String at = "";
+
+        @Option(
+                names = "--table",
+                split = ",",
+                paramLabel = "DATABASE[.TABLE]",
+                description = "Restore only these databases or tables.")
+        private List<String> only = new ArrayList<>();
+
+        @Mixin
+        private Confirmation confirmation = new Confirmation();
+
+        @Override
+        ApiRequest request() {
+            boolean seq = isSeq();
+            return seq || isTime()
+                    ? ApiRequest.change(
+                            "POST", "/v1/restore", Map.of(seq ? "toSeq" : "toTime", Figures.withZone(at), "only", only))
+                    : ApiRequest.change("POST", BackupCommands.path(at) + "/restore", Map.of("only", only));
+        }
+
+        @Override
+        boolean isLong() {
+            return true;
+        }
+
+        @Override
+        void confirm(Output output) {
+            confirmation.ask(
+                    output,
+                    "This restores " + (only.isEmpty() ? "all data" : "the data of " + String.join(", ", only)) + " to "
+                            + target() + ".");
+        }
+
+        @Override
+        void showDetails(JsonNode preview, Output output) {
+            if (!output.forPeople()) {
+                return;
+            }
+            output.section(preview.path("tables"), COLUMNS);
+            List<String> lines = new ArrayList<>(List.of(""));
+            for (JsonNode table : preview.path("tables")) {
+                if (!table.path("examples").isEmpty()) {
+                    lines.add(table.path("name").asText() + " " + table.path("columns") + ", first rows:");
+                }
+                table.path("examples")
+                        .forEach(
+                                row -> lines.add("  " + shown(row.path("before")) + " -> " + shown(row.path("after"))));
+            }
+            preview.path("definitions").forEach(definition -> lines.add(definition.asText()));
+            lines.add("The restore will take about " + Figures.seconds(preview.path("seconds")) + ".");
+            lines.forEach(line -> output.terminal().print(line.replaceAll("\\p{Cc}", "?")));
+        }
+
+        private static String shown(JsonNode row) {
+            return row.isArray() ? row.toString() : "no row";
+        }
+
+        @Override
+        String sentence(JsonNode result) {
+            if (result.path("tables").isEmpty() && result.path("definitions").isEmpty()) {
+                return "The data already matches " + target() + ", so nothing was changed.";
+            }
+            return "Restored the data to " + target() + ". The restore was committed as transaction "
+                    + result.path("seq").asText() + "." + System.lineSeparator()
+                    + "To reverse it, run: shareddb cluster restore --at "
+                    + result.path("undoSeq").asText() + (only.isEmpty() ? "" : " --table " + String.join(",", only));
+        }
+
+        private boolean isSeq() {
+            return at.matches("\\d+");
+        }
+
+        private boolean isTime() {
+            return at.matches("\\d{4}-.*:.*");
+        }
+
+        private String target() {
+            if (isSeq()) {
+                return "its state after transaction " + at;
+            }
+            return (isTime() ? "its state at " : "its state in backup ") + at;
+        }
+    }
+}
