@@ -124,7 +124,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         }
     }
 
-    /** @param cleanup gets what has to be closed */
+    /** Starts the API, and adds its parts to {@code cleanup}. */
     public static ManagementApi start(Node node, Cleanup cleanup) throws IOException {
         ManagementService service = node.service();
         MySqlProxy proxy = node.proxy();
