@@ -1,0 +1,5 @@
+/** The compiled example of the proxy without a node. */
+@NullMarked
+package io.shareddb.proxy.examples;
+
+import org.jspecify.annotations.NullMarked;
