@@ -22,7 +22,6 @@ import io.shareddb.cluster.peer.AccountQuery;
 import io.shareddb.cluster.peer.DrainRequest;
 import io.shareddb.cluster.peer.JoinRequest;
 import io.shareddb.cluster.peer.JoinResult;
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.OperationException;
 import io.shareddb.cluster.peer.PasswordRequest;
@@ -35,6 +34,7 @@ import io.shareddb.cluster.peer.TransferResult;
 import io.shareddb.engine.FoundEngine;
 import io.shareddb.engine.mysql.admin.AccountReader;
 import io.shareddb.engine.mysql.flavor.MySqlProcess;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.engine.snapshot.CopyForm;
 import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.Members;
@@ -43,15 +43,29 @@ import io.shareddb.log.io.DurableFiles;
 import io.shareddb.log.raft.RaftReplicatedLog;
 import io.shareddb.log.tls.PendingConnections;
 import io.shareddb.log.transport.SharedPort;
+import io.shareddb.node.accounts.AccountOperations;
+import io.shareddb.node.accounts.PasswordDesk;
 import io.shareddb.node.admin.RuntimeSettings;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Ports;
 import io.shareddb.node.config.TlsConfig;
+import io.shareddb.node.engine.AdministrationPool;
+import io.shareddb.node.engine.EngineChoice;
+import io.shareddb.node.engine.EngineExamination;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.layout.PasswordInbox;
 import io.shareddb.node.layout.PidFile;
+import io.shareddb.node.lifecycle.Cleanup;
+import io.shareddb.node.management.ManagementApi;
+import io.shareddb.node.member.ClusterMember;
+import io.shareddb.node.member.Operations;
+import io.shareddb.node.member.Peers;
+import io.shareddb.node.member.RetiredLog;
+import io.shareddb.node.proxy.ProxySettings;
+import io.shareddb.node.proxy.ProxyView;
 import io.shareddb.node.tls.CertificateFiles;
 import io.shareddb.node.tls.ClientCertificate;
+import io.shareddb.node.tls.NodeTrust;
 import io.shareddb.node.tls.PeerTls;
 import io.shareddb.proxy.mysql.MySqlProxy;
 import io.shareddb.proxy.mysql.accounts.EngineAccounts;
@@ -358,6 +372,16 @@ public final class SharedDbNode implements AutoCloseable {
         return MySqlProxy.create(ProxySettings.of(config, clients, clientTls()), view, view, accounts, trust.peers());
     }
 
+    private static String describe(LoginCheck.Problem problem) {
+        String cause =
+                switch (problem) {
+                    case NO_USABLE_ACCOUNT -> NodeStatus.LOCKED_OUT + ": no account has a password that can be checked";
+                    case LOCAL_ACCOUNTS_ONLY ->
+                        "remote clients cannot log in: all accounts are limited to this machine";
+                };
+        return cause + "; to create an account, run 'shareddb account reset-password' on a node's machine";
+    }
+
     private List<AccountReader.Account> accountsElsewhere(String user) throws IOException {
         AccountOperations known = accountOperations;
         if (known == null) {
@@ -524,6 +548,7 @@ public final class SharedDbNode implements AutoCloseable {
             }
             return Optional.ofNullable(logins)
                     .flatMap(LoginCheck::trouble)
+                    .map(SharedDbNode::describe)
                     .map(now::because)
                     .orElse(now);
         }

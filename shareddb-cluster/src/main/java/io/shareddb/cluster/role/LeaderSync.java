@@ -1,12 +1,12 @@
 package io.shareddb.cluster.role;
 
 import io.shareddb.cluster.member.NodeKind;
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.PeerStatus;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.reconcile.RolePlan;
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.LogState;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;

@@ -6,6 +6,7 @@ import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.reconcile.Adoption;
 import io.shareddb.engine.EngineException;
+import io.shareddb.engine.role.Clients;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
 import java.time.Duration;

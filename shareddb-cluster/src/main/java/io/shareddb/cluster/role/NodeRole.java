@@ -11,6 +11,7 @@ import io.shareddb.cluster.role.reconcile.RolePlan;
 import io.shareddb.cluster.role.tuning.VariableSharing;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineInfo;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.archive.LeadershipListener;
 import io.shareddb.log.position.EnginePosition;

@@ -1,9 +1,10 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.loop.StatusReason;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.RemovedException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package io.shareddb.cluster.role;
 
-import io.shareddb.cluster.peer.NodeState;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.NodeStatusSource;
 import io.shareddb.cluster.peer.OperationException;
@@ -9,6 +8,8 @@ import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.Lifecycle;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import io.shareddb.cluster.role.loop.RoleInputs;
+import io.shareddb.engine.role.NodeState;
+import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.RemovedException;
 import io.shareddb.log.ReplicatedLog;
