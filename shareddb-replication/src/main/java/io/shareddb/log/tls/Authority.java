@@ -1,11 +1,11 @@
 package io.shareddb.log.tls;
 
-import io.shareddb.protocol.auth.Digests;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
+import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.TrustAnchor;
@@ -60,7 +60,7 @@ final class Authority {
                             point.getAffineYCoord().toBigInteger()),
                     curve));
             PrivateKey privateKey = factory.generatePrivate(new ECPrivateKeySpec(number, curve));
-            byte[] print = Digests.sha256(publicKey.getEncoded());
+            byte[] print = MessageDigest.getInstance("SHA-256").digest(publicKey.getEncoded());
             String name = "CN=shareddb authority " + HexFormat.of().formatHex(print, 0, NAME_BYTES);
             return new Authority(new X500Principal(name), privateKey, publicKey);
         } catch (GeneralSecurityException e) {

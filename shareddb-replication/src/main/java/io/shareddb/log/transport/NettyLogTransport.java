@@ -20,7 +20,6 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.tls.NodeTls;
 import io.shareddb.log.tls.RefusalLog;
-import io.shareddb.protocol.transport.EventLoops;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -98,7 +97,7 @@ public final class NettyLogTransport implements LogTransport {
     public NettyLogTransport(Settings settings, Optional<SharedPort> port) {
         this.port = port;
         this.settings = settings;
-        this.group = EventLoops.start(1, "shareddb-log-" + settings.self());
+        this.group = LogEventLoop.newGroup("shareddb-log-" + settings.self());
         this.loop = group.next();
         this.thread = new LoopThread(loop);
         // Strangers who knock make work for this thread, not for the log's.
@@ -133,7 +132,7 @@ public final class NettyLogTransport implements LogTransport {
         }
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(group)
-                .channel(EventLoops.serverChannel(group))
+                .channel(LogEventLoop.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(new ChannelInitializer<Channel>() {
@@ -242,7 +241,7 @@ public final class NettyLogTransport implements LogTransport {
         }
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
-                .channel(EventLoops.clientChannel(loop))
+                .channel(LogEventLoop.clientChannel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)

@@ -16,7 +16,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.NetUtil;
 import io.shareddb.log.tls.PendingConnections;
-import io.shareddb.protocol.transport.EventLoops;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
@@ -62,10 +61,10 @@ public final class SharedPort implements AutoCloseable {
     public SharedPort(InetSocketAddress bind, InetSocketAddress second, PendingConnections pending) throws IOException {
         this.second = second;
         this.pending = pending;
-        this.group = EventLoops.start(1, "shareddb-port-" + bind.getPort());
+        this.group = LogEventLoop.newGroup("shareddb-port-" + bind.getPort());
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
-                .channel(EventLoops.serverChannel(group))
+                .channel(LogEventLoop.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -123,7 +122,7 @@ public final class SharedPort implements AutoCloseable {
         String header = proxyHeader(peer) + (char) first;
         ChannelFuture connecting = new Bootstrap()
                 .group(peer.eventLoop())
-                .channel(EventLoops.clientChannel(group))
+                .channel(LogEventLoop.clientChannel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .handler(new Pipe(peer))
                 .connect(second);
