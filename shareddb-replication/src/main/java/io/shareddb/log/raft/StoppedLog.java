@@ -15,6 +15,7 @@ import io.shareddb.log.segment.Disk;
 import io.shareddb.log.segment.Location;
 import io.shareddb.log.segment.LogRecord;
 import io.shareddb.log.segment.MarkerStore;
+import io.shareddb.log.segment.RecordVisitor;
 import io.shareddb.log.segment.SegmentLog;
 import io.shareddb.log.segment.TermStore;
 import java.io.IOException;
@@ -103,7 +104,7 @@ public final class StoppedLog implements AutoCloseable {
     public void read(Consumer<LogEntry> entries) throws IOException {
         Position base = start().map(LogStart::position).orElse(Position.START);
         boolean replaced = markers.marker().map(MarkerStore.Marker::replaced).orElse(false);
-        SegmentLog.Visitor visitor = (record, location) -> visit(record, location, entries);
+        RecordVisitor visitor = (record, location) -> visit(record, location, entries);
         segments = SegmentLog.open(disk, SEGMENT_BYTES, Runnable::run, base, replaced, visitor);
     }
 

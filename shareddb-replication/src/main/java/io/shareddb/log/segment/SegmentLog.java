@@ -23,13 +23,11 @@ import org.jspecify.annotations.Nullable;
  * too.
  */
 public final class SegmentLog implements AutoCloseable {
-    static final String TEMPORARY = AtomicFile.TEMPORARY;
-
     private static final int MAX_INITIAL_BUFFER_BYTES = 256 << 10;
 
     /**
-     * While writes usually have this many bytes, no files are made ahead: they save a part of each sync, and double what
-     * is written.
+     * While writes usually have this many bytes, no files are made ahead: they save a part of each sync, and double
+     * what is written.
      */
     private static final int LARGE_WRITE_BYTES = 128 << 10;
 
@@ -75,11 +73,6 @@ public final class SegmentLog implements AutoCloseable {
         this.durableIndex = lastIndex;
     }
 
-    /** Gets every record from a given index on while the log is opened. */
-    public interface Visitor {
-        void record(LogRecord entry, Location location);
-    }
-
     /**
      * Opens the log, cuts a torn tail, and tells {@code visitor} every record after {@code base}.
      *
@@ -90,7 +83,7 @@ public final class SegmentLog implements AutoCloseable {
      * @throws LogCorruptException if anything but a torn tail is wrong
      */
     public static SegmentLog open(
-            Disk disk, int segmentBytes, Executor background, Position base, boolean replaced, Visitor visitor)
+            Disk disk, int segmentBytes, Executor background, Position base, boolean replaced, RecordVisitor visitor)
             throws IOException {
         if (segmentBytes < 1 << 10 || segmentBytes > 1 << 30) {
             throw new IllegalArgumentException("segmentBytes: " + segmentBytes + " (expected: 1 KB to 1 GB)");

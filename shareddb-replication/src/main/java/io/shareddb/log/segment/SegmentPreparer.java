@@ -83,7 +83,7 @@ final class SegmentPreparer implements AutoCloseable {
 
     /** What cannot be made whole must not take the room that records need. */
     private Prepared create(int size) throws IOException {
-        String name = "next-" + counter.incrementAndGet() + SegmentLog.TEMPORARY;
+        String name = "next-" + counter.incrementAndGet() + AtomicFile.TEMPORARY;
         try {
             LogFile file = disk.create(name, size);
             if (size > 0) {

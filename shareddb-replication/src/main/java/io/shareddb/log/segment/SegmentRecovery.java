@@ -44,7 +44,7 @@ final class SegmentRecovery {
     private final SegmentPreparer preparer;
     private final Position base;
     private final boolean replaced;
-    private final SegmentLog.Visitor visitor;
+    private final RecordVisitor visitor;
     private final NewestSegment newest;
     private final ReadHandles handles;
     private final ConcurrentSkipListMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
@@ -52,7 +52,7 @@ final class SegmentRecovery {
     private long lastTerm;
     private int lastChecksum;
 
-    SegmentRecovery(Disk disk, SegmentPreparer preparer, Position base, boolean replaced, SegmentLog.Visitor visitor)
+    SegmentRecovery(Disk disk, SegmentPreparer preparer, Position base, boolean replaced, RecordVisitor visitor)
             throws IOException {
         this.disk = disk;
         this.preparer = preparer;
@@ -72,7 +72,7 @@ final class SegmentRecovery {
         List<Long> firsts = new ArrayList<>();
         for (String name : disk.list()) {
             OptionalLong first = Segment.firstIndex(name);
-            if (name.endsWith(SegmentLog.TEMPORARY)) {
+            if (name.endsWith(AtomicFile.TEMPORARY)) {
                 disk.delete(name);
             } else if (first.isPresent()) {
                 firsts.add(first.getAsLong());

@@ -1,6 +1,7 @@
 package io.shareddb.log.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.shareddb.log.NodeId;
@@ -12,13 +13,28 @@ import org.jspecify.annotations.Nullable;
 final class Listener extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int HANDSHAKE_SECONDS = 3;
 
-    private final NettyLogTransport transport;
+    /** Observes the life cycle of inbound connections. Called on the event loop. */
+    interface Events {
+        /** Reports that {@code peer} has sent a valid greeting. */
+        void opened(NodeId peer, Channel channel);
+
+        /** Reports an error just before the channel is closed. {@code peer} describes the other end for the log. */
+        void failed(Channel channel, String peer, Throwable cause);
+    }
+
+    private final String cluster;
+    private final NodeId self;
     private final FrameDecoder decoder;
+    private final LogTransport.Receiver receiver;
+    private final Events events;
     private @Nullable NodeId peer;
 
-    Listener(NettyLogTransport transport, FrameDecoder decoder) {
-        this.transport = transport;
+    Listener(String cluster, NodeId self, FrameDecoder decoder, LogTransport.Receiver receiver, Events events) {
+        this.cluster = cluster;
+        this.self = self;
         this.decoder = decoder;
+        this.receiver = receiver;
+        this.events = events;
     }
 
     @Override
@@ -40,17 +56,17 @@ final class Listener extends SimpleChannelInboundHandler<ByteBuf> {
         if (from == null) {
             peer = greet(context, Hello.read(frame));
         } else {
-            transport.receiver().onFrame(from, frame);
+            receiver.onFrame(from, frame);
         }
     }
 
     private NodeId greet(ChannelHandlerContext context, Hello hello) {
-        if (!hello.cluster().equals(transport.cluster()) || !hello.to().equals(transport.self())) {
+        if (!hello.cluster().equals(cluster) || !hello.to().equals(self)) {
             throw new IllegalArgumentException("the peer expects node " + hello.to() + " of cluster '" + hello.cluster()
-                    + "', but this is node " + transport.self() + " of cluster '" + transport.cluster() + "'");
+                    + "', but this is node " + self + " of cluster '" + cluster + "'");
         }
         decoder.allow(LogTransport.MAX_FRAME_BYTES);
-        transport.accepted(hello.from(), context.channel());
+        events.opened(hello.from(), context.channel());
         context.writeAndFlush(Hello.answer());
         return hello.from();
     }
@@ -58,13 +74,13 @@ final class Listener extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         if (peer != null) {
-            transport.receiver().onBatchEnd();
+            receiver.onBatchEnd();
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        transport.broke(context.channel(), peer == null ? "a peer" : "node " + peer, cause);
+        events.failed(context.channel(), peer == null ? "a peer" : "node " + peer, cause);
         context.close();
     }
 }

@@ -80,6 +80,8 @@ public final class NettyLogTransport implements LogTransport {
     private final RefusalLog refusals = new RefusalLog(log, System::nanoTime);
     private final Map<NodeId, Peer> peers = new HashMap<>();
     private final Map<NodeId, Channel> accepted = new HashMap<>();
+    private final Inbound inbound = new Inbound();
+    private final Outbound outbound = new Outbound();
     private volatile boolean closed;
     private @Nullable Channel server;
     private @Nullable Receiver receiver;
@@ -127,7 +129,7 @@ public final class NettyLogTransport implements LogTransport {
     public void start(Receiver started) throws IOException {
         receiver = started;
         if (port.isPresent()) {
-            port.get().deliverTo(this);
+            port.get().deliverTo(this::adopt);
             return;
         }
         ServerBootstrap bootstrap = new ServerBootstrap()
@@ -163,7 +165,7 @@ public final class NettyLogTransport implements LogTransport {
     }
 
     /** Takes over a connection that the shared port has accepted and deregistered. Any thread. */
-    void adopt(Channel channel) {
+    private void adopt(Channel channel) {
         loop.register(channel).addListener(registered -> {
             if (registered.isSuccess() && !closed) {
                 initAccepted(channel);
@@ -177,7 +179,7 @@ public final class NettyLogTransport implements LogTransport {
     private void initAccepted(Channel channel) {
         settings.tls().ifPresent(tls -> addTls(channel, tls.server()));
         FrameDecoder decoder = new FrameDecoder(Hello.MAX_BYTES);
-        channel.pipeline().addLast(decoder, new Listener(this, decoder));
+        channel.pipeline().addLast(decoder, new Listener(settings.cluster(), self(), decoder, receiver(), inbound));
     }
 
     private void addTls(Channel channel, SSLEngine engine) {
@@ -186,18 +188,8 @@ public final class NettyLogTransport implements LogTransport {
         channel.pipeline().addLast(handler);
     }
 
-    /** A peer's newer connection replaces its older one, which it has forgotten. */
-    void accepted(NodeId peer, Channel channel) {
-        port.ifPresent(shared -> shared.authenticated(channel));
-        Channel older = accepted.put(peer, channel);
-        if (older != null) {
-            older.close();
-        }
-        channel.closeFuture().addListener(done -> accepted.remove(peer, channel));
-    }
-
     /** A connection cannot go on; {@code peer} is who is believed to be there. */
-    void broke(Channel channel, String peer, Throwable failure) {
+    private void broke(Channel channel, String peer, Throwable failure) {
         Throwable cause =
                 failure instanceof DecoderException && failure.getCause() != null ? failure.getCause() : failure;
         Optional<String> why = settings.tls().flatMap(tls -> tls.explain(cause));
@@ -211,7 +203,7 @@ public final class NettyLogTransport implements LogTransport {
         refusals.refused(self().value(), host, peer + " at " + channel.remoteAddress(), text);
     }
 
-    void dial(Peer peer) {
+    private void dial(Peer peer) {
         Optional<InetSocketAddress> address = settings.addresses().apply(peer.id());
         if (address.isEmpty()) {
             peer.disconnected(false);
@@ -272,7 +264,11 @@ public final class NettyLogTransport implements LogTransport {
             });
         }
         settings.tls().ifPresent(tls -> addTls(channel, tls.client(address.getHostString(), address.getPort())));
-        channel.pipeline().addLast(new FrameDecoder(Hello.MAX_BYTES), new Dialler(this, peer));
+        Dialler dialler = new Dialler(
+                new Hello(settings.cluster(), self(), peer.id()),
+                peer::connected,
+                cause -> broke(channel, "node " + peer.id(), cause));
+        channel.pipeline().addLast(new FrameDecoder(Hello.MAX_BYTES), dialler);
     }
 
     @Override
@@ -289,7 +285,11 @@ public final class NettyLogTransport implements LogTransport {
             return;
         }
         frame.setInt(frame.readerIndex(), frame.readableBytes() - FrameDecoder.LENGTH_BYTES);
-        peers.computeIfAbsent(to, id -> new Peer(this, id)).send(frame);
+        peers.computeIfAbsent(to, this::newPeer).send(frame);
+    }
+
+    private Peer newPeer(NodeId id) {
+        return new Peer(outbound, self(), id, () -> receiver().onRefused(id));
     }
 
     @Override
@@ -328,16 +328,12 @@ public final class NettyLogTransport implements LogTransport {
         }
     }
 
-    Receiver receiver() {
+    private Receiver receiver() {
         Receiver started = receiver;
         if (started == null) {
             throw new IllegalStateException("not started");
         }
         return started;
-    }
-
-    boolean isClosed() {
-        return closed;
     }
 
     /**
@@ -349,12 +345,45 @@ public final class NettyLogTransport implements LogTransport {
         return loop;
     }
 
-    String cluster() {
-        return settings.cluster();
+    private NodeId self() {
+        return settings.self();
     }
 
-    NodeId self() {
-        return settings.self();
+    /** Tracks the connections that peers have opened. */
+    private final class Inbound implements Listener.Events {
+        /** Closes the peer's previous connection, which the peer no longer uses. */
+        @Override
+        public void opened(NodeId peer, Channel channel) {
+            port.ifPresent(shared -> shared.authenticated(channel));
+            Channel older = accepted.put(peer, channel);
+            if (older != null) {
+                older.close();
+            }
+            channel.closeFuture().addListener(done -> accepted.remove(peer, channel));
+        }
+
+        @Override
+        public void failed(Channel channel, String peer, Throwable cause) {
+            broke(channel, peer, cause);
+        }
+    }
+
+    /** Opens the connections to peers. */
+    private final class Outbound implements Peer.Connector {
+        @Override
+        public void connect(Peer peer) {
+            dial(peer);
+        }
+
+        @Override
+        public void schedule(Runnable task, int delayMillis) {
+            loop.schedule(task, delayMillis, TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public boolean isClosed() {
+            return closed;
+        }
     }
 
     /** The event loop as the log's thread. */

@@ -5,7 +5,6 @@ import io.netty.channel.Channel;
 import io.shareddb.log.NodeId;
 import java.util.ArrayDeque;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,8 +23,22 @@ final class Peer {
     private static final int FIRST_DELAY_MILLIS = 20;
     private static final int MAX_DELAY_MILLIS = 500;
 
-    private final NettyLogTransport transport;
+    /** Opens connections for peers. Called on the event loop. */
+    interface Connector {
+        /** Starts one attempt, and reports its result to {@link Peer#connected} or {@link Peer#disconnected}. */
+        void connect(Peer peer);
+
+        /** Runs {@code task} on the event loop after a delay. */
+        void schedule(Runnable task, int delayMillis);
+
+        /** Returns true once no more connections may be opened. */
+        boolean isClosed();
+    }
+
+    private final Connector connector;
+    private final NodeId self;
     private final NodeId id;
+    private final Runnable onRefused;
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
     private int waitingBytes;
     private @Nullable Channel channel;
@@ -35,9 +48,12 @@ final class Peer {
     private int refusals;
     private int delayMillis = FIRST_DELAY_MILLIS;
 
-    Peer(NettyLogTransport transport, NodeId id) {
-        this.transport = transport;
+    /** Creates a peer. {@code onRefused} runs when a node that was connected no longer listens on its port. */
+    Peer(Connector connector, NodeId self, NodeId id, Runnable onRefused) {
+        this.connector = connector;
+        this.self = self;
         this.id = id;
+        this.onRefused = onRefused;
     }
 
     NodeId id() {
@@ -72,16 +88,16 @@ final class Peer {
     }
 
     private void dial() {
-        if (dialling || transport.isClosed()) {
+        if (dialling || connector.isClosed()) {
             return;
         }
         dialling = true;
-        transport.dial(this);
+        connector.connect(this);
     }
 
     /** Both sides have proved who they are. */
     void connected(Channel opened) {
-        log.info("{} connected to {} at {}", transport.self(), id, opened.remoteAddress());
+        log.info("{} connected to {} at {}", self, id, opened.remoteAddress());
         channel = opened;
         wasConnected = true;
         refusals = 0;
@@ -99,16 +115,16 @@ final class Peer {
         channel = null;
         dialling = false;
         if (had) {
-            log.info("{} lost its connection to {}", transport.self(), id);
+            log.info("{} lost its connection to {}", self, id);
         }
-        if (transport.isClosed()) {
+        if (connector.isClosed()) {
             return;
         }
         refusals = refused ? refusals + 1 : 0;
         if (refusals == 2 && wasConnected) {
             // Broken and then refused twice: not a full queue or a hiccup, nobody listens there.
             wasConnected = false;
-            transport.receiver().onRefused(id);
+            onRefused.run();
         }
         int delay = had ? 1 : delayMillis;
         if (!had) {
@@ -116,7 +132,7 @@ final class Peer {
         }
         int jittered = delay + ThreadLocalRandom.current().nextInt(delay);
         dialling = true;
-        transport.loop().schedule(this::redial, jittered, TimeUnit.MILLISECONDS);
+        connector.schedule(this::redial, jittered);
     }
 
     private void redial() {

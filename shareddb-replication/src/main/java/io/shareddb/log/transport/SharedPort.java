@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,7 @@ public final class SharedPort implements AutoCloseable {
     private final InetSocketAddress second;
     private final PendingConnections pending;
     private final Channel server;
-    private volatile @Nullable NettyLogTransport log;
+    private volatile @Nullable Consumer<Channel> log;
 
     /**
      * Starts to listen. Connections for the log are closed until a {@link NettyLogTransport} has started on this port.
@@ -97,9 +98,9 @@ public final class SharedPort implements AutoCloseable {
         return (InetSocketAddress) server.localAddress();
     }
 
-    /** Selects the transport that gets the log's connections; null closes them. */
-    void deliverTo(@Nullable NettyLogTransport transport) {
-        log = transport;
+    /** Sets the receiver of the log's connections, which arrive without an event loop. Null closes them. */
+    void deliverTo(@Nullable Consumer<Channel> receiver) {
+        log = receiver;
     }
 
     /** Exempts a connection of the log from the limit on pending connections. */
@@ -110,11 +111,11 @@ public final class SharedPort implements AutoCloseable {
     }
 
     private void moveToLog(Channel channel) {
-        NettyLogTransport transport = log;
-        if (transport == null) {
+        Consumer<Channel> receiver = log;
+        if (receiver == null) {
             channel.close();
         } else {
-            channel.deregister().addListener(done -> transport.adopt(channel));
+            channel.deregister().addListener(done -> receiver.accept(channel));
         }
     }
 

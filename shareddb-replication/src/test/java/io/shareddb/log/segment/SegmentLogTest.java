@@ -261,7 +261,7 @@ class SegmentLogTest {
             append(log, 1, 100);
             log.sync();
             assertThat(log.firstIndexes()).hasSizeGreaterThan(5);
-            assertThat(disk.list()).noneMatch(name -> name.endsWith(SegmentLog.TEMPORARY));
+            assertThat(disk.list()).noneMatch(name -> name.endsWith(AtomicFile.TEMPORARY));
         }
         try (SegmentLog log = open(disk)) {
             assertThat(read(log, 1)).hasSize(100);
@@ -275,7 +275,7 @@ class SegmentLogTest {
             for (int index = 1; index <= 10; index++) {
                 log.append(index, 1, 1, ByteBuffer.allocate(1 << 20));
                 log.sync();
-                assertThat(disk.list()).noneMatch(name -> name.endsWith(SegmentLog.TEMPORARY));
+                assertThat(disk.list()).noneMatch(name -> name.endsWith(AtomicFile.TEMPORARY));
             }
             List<Long> files = log.firstIndexes();
             for (int i = 0; i < 50; i++) {
