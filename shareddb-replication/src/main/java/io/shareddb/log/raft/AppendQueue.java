@@ -4,6 +4,7 @@ import io.shareddb.log.AppendException;
 import io.shareddb.log.AppendException.Reason;
 import io.shareddb.log.Position;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.log.raft.internal.EntryKind;
 import io.shareddb.log.transport.LogThread;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;

@@ -5,6 +5,7 @@ import io.microraft.statemachine.StateMachine;
 import io.shareddb.log.LogEntry;
 import io.shareddb.log.LogListener;
 import io.shareddb.log.Position;
+import io.shareddb.log.raft.internal.EntryKind;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;

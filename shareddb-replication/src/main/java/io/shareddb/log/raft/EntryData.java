@@ -2,6 +2,7 @@ package io.shareddb.log.raft;
 
 import io.shareddb.log.LogEntry;
 import io.shareddb.log.Position;
+import io.shareddb.log.raft.internal.EntryKind;
 import io.shareddb.log.segment.Location;
 import io.shareddb.log.segment.SegmentLog;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.shareddb.log.raft;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.raft.internal.PublishedLogState;
 import io.shareddb.log.segment.LogRecord;
 import io.shareddb.log.segment.SegmentLog;
 import io.shareddb.log.segment.SegmentReader;

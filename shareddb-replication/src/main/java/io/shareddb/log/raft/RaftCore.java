@@ -33,6 +33,8 @@ import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
 import io.shareddb.log.RemovedException;
 import io.shareddb.log.io.FailureText;
+import io.shareddb.log.raft.internal.PublishedLogState;
+import io.shareddb.log.raft.internal.RecordedTimings;
 import io.shareddb.log.segment.SegmentLog;
 import io.shareddb.log.transport.LogTransport;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.shareddb.log.raft;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.LogEntry.LogEntryBuilder;
+import io.shareddb.log.raft.internal.EntryKind;
 import java.nio.ByteBuffer;
 
 /** The library's log entry: position and operation, which is an {@link EntryData} or a change of members. */

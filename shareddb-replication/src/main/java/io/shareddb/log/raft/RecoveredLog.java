@@ -11,6 +11,7 @@ import io.microraft.persistence.RestoredRaftState;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
+import io.shareddb.log.raft.internal.EntryKind;
 import io.shareddb.log.segment.Disk;
 import io.shareddb.log.segment.Location;
 import io.shareddb.log.segment.MarkerStore;

@@ -10,6 +10,7 @@ import io.shareddb.log.LogStart;
 import io.shareddb.log.Members;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.Position;
+import io.shareddb.log.raft.internal.EntryKind;
 import io.shareddb.log.segment.DirectoryDisk;
 import io.shareddb.log.segment.Disk;
 import io.shareddb.log.segment.Location;

@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.NodeId;
+import io.shareddb.log.raft.internal.EntryKind;
 import io.shareddb.log.segment.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.shareddb.log.raft;
+package io.shareddb.log.raft.internal;
 
 import io.shareddb.log.LogState;
 import io.shareddb.log.Members;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * What other threads may know: written by the log's thread, read and waited on by any. The lock makes a
  * {@link LogState} one instant's, and lets readers wait for commits.
  */
-final class PublishedLogState {
+public final class PublishedLogState {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private long term;
@@ -29,7 +29,7 @@ final class PublishedLogState {
     private int waiting;
     private boolean closed;
 
-    void role(long nowTerm, @Nullable NodeId nowLeader, boolean nowReady) {
+    public void role(long nowTerm, @Nullable NodeId nowLeader, boolean nowReady) {
         lock.lock();
         try {
             term = nowTerm;
@@ -40,7 +40,7 @@ final class PublishedLogState {
         }
     }
 
-    void members(Members now, Members nowCommitted) {
+    public void members(Members now, Members nowCommitted) {
         lock.lock();
         try {
             members = now;
@@ -50,7 +50,7 @@ final class PublishedLogState {
         }
     }
 
-    void matches(Map<NodeId, Long> nowMatchIndex) {
+    public void matches(Map<NodeId, Long> nowMatchIndex) {
         lock.lock();
         try {
             matchIndex = nowMatchIndex;
@@ -60,7 +60,7 @@ final class PublishedLogState {
     }
 
     /** Indexes never go back. */
-    void progress(long nowCommitted, long nowApplied) {
+    public void progress(long nowCommitted, long nowApplied) {
         lock.lock();
         try {
             commitIndex = Math.max(commitIndex, nowCommitted);
@@ -73,7 +73,7 @@ final class PublishedLogState {
         }
     }
 
-    void close() {
+    public void close() {
         lock.lock();
         try {
             closed = true;
@@ -92,7 +92,7 @@ final class PublishedLogState {
         }
     }
 
-    long commitIndex() {
+    public long commitIndex() {
         lock.lock();
         try {
             return commitIndex;
@@ -129,7 +129,7 @@ final class PublishedLogState {
         return nanos - brief + awaitCommitted(Long.MAX_VALUE, brief);
     }
 
-    LogState state(long firstIndex, long lastIndex) {
+    public LogState state(long firstIndex, long lastIndex) {
         lock.lock();
         try {
             return new LogState(

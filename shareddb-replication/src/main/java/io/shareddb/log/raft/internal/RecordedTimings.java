@@ -1,4 +1,4 @@
-package io.shareddb.log.raft;
+package io.shareddb.log.raft.internal;
 
 import io.shareddb.log.LogTimings;
 import java.util.concurrent.TimeUnit;
@@ -6,15 +6,15 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SingleWriterRecorder;
 
 /** Recorded by the log's thread alone, asked for by any. */
-final class RecordedTimings implements LogTimings {
+public final class RecordedTimings implements LogTimings {
     /** One stage; values in microseconds, at most a minute. */
-    static final class Stage {
+    public static final class Stage {
         private static final long MAX_MICROS = 60_000_000;
 
         private final SingleWriterRecorder recorder = new SingleWriterRecorder(MAX_MICROS, 2);
         private final Histogram total = new Histogram(MAX_MICROS, 2);
 
-        void record(long nanos) {
+        public void record(long nanos) {
             recorder.recordValue(Math.max(0, Math.min(MAX_MICROS, TimeUnit.NANOSECONDS.toMicros(nanos))));
         }
 
@@ -24,10 +24,10 @@ final class RecordedTimings implements LogTimings {
         }
     }
 
-    final Stage queue = new Stage();
-    final Stage write = new Stage();
-    final Stage sync = new Stage();
-    final Stage quorum = new Stage();
+    public final Stage queue = new Stage();
+    public final Stage write = new Stage();
+    public final Stage sync = new Stage();
+    public final Stage quorum = new Stage();
 
     @Override
     public Histogram queue() {

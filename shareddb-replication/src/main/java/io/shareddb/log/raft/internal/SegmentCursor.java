@@ -1,4 +1,4 @@
-package io.shareddb.log.raft;
+package io.shareddb.log.raft.internal;
 
 import io.shareddb.log.LogCorruptException;
 import io.shareddb.log.LogCursor;
@@ -15,14 +15,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads committed entries from the segment files, old and new alike. One thread. */
-final class SegmentCursor implements LogCursor {
+public final class SegmentCursor implements LogCursor {
     private final SegmentLog segments;
     private final SegmentReader reader;
     private final PublishedLogState board;
     private final Consumer<LogCorruptException> onDamage;
 
     /** {@code onDamage} hears what cannot be read, on the reader's thread, before the reader does. */
-    SegmentCursor(
+    public SegmentCursor(
             SegmentLog segments, PublishedLogState board, long fromIndex, Consumer<LogCorruptException> onDamage) {
         this.segments = segments;
         this.board = board;
