@@ -43,9 +43,4 @@ public record ComBinlogDump(long position, int flags, long serverId, String file
     public int code() {
         return CommandCode.BINLOG_DUMP;
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.binlogDump(this);
-    }
 }

@@ -63,9 +63,4 @@ public record ComBinlogDumpGtid(int flags, long serverId, String file, long posi
     public int code() {
         return CommandCode.BINLOG_DUMP_GTID;
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.binlogDumpGtid(this);
-    }
 }

@@ -70,9 +70,4 @@ public record ComChangeUser(
     public int code() {
         return CommandCode.CHANGE_USER;
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.changeUser(this);
-    }
 }

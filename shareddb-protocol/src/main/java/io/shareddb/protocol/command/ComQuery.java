@@ -55,9 +55,4 @@ public record ComQuery(SqlText sql, QueryAttributes attributes, boolean withAttr
     public int code() {
         return CommandCode.QUERY;
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.query(this);
-    }
 }

@@ -60,9 +60,4 @@ public record ComRegisterReplica(
     public int code() {
         return CommandCode.REGISTER_REPLICA;
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.registerReplica(this);
-    }
 }

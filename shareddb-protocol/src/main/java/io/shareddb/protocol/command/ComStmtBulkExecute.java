@@ -34,9 +34,4 @@ public record ComStmtBulkExecute(long statementId, int flags, Bytes parameters) 
     public int code() {
         return CommandCode.STMT_BULK_EXECUTE;
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.stmtBulkExecute(this);
-    }
 }

@@ -32,9 +32,4 @@ public record ComStmtClose(long statementId) implements Command {
     public int code() {
         return CommandCode.STMT_CLOSE;
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.stmtClose(this);
-    }
 }

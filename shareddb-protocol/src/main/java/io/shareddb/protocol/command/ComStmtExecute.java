@@ -45,9 +45,4 @@ public record ComStmtExecute(long statementId, int flags, long iterations, Bytes
     public int code() {
         return CommandCode.STMT_EXECUTE;
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.stmtExecute(this);
-    }
 }

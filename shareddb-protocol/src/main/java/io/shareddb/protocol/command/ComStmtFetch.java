@@ -33,9 +33,4 @@ public record ComStmtFetch(long statementId, long rows) implements Command {
     public int code() {
         return CommandCode.STMT_FETCH;
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.stmtFetch(this);
-    }
 }

@@ -28,9 +28,4 @@ public record ComStmtPrepare(SqlText sql) implements Command {
     public int code() {
         return CommandCode.STMT_PREPARE;
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.stmtPrepare(this);
-    }
 }

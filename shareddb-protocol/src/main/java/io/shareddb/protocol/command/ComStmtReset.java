@@ -32,9 +32,4 @@ public record ComStmtReset(long statementId) implements Command {
     public int code() {
         return CommandCode.STMT_RESET;
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.stmtReset(this);
-    }
 }

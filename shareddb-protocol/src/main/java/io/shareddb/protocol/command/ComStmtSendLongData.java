@@ -29,9 +29,4 @@ public record ComStmtSendLongData(long statementId, int parameter, Bytes data) i
     public int code() {
         return CommandCode.STMT_SEND_LONG_DATA;
     }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.stmtSendLongData(this);
-    }
 }

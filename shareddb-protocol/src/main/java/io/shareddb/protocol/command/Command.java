@@ -1,25 +1,27 @@
 package io.shareddb.protocol.command;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.shareddb.protocol.capability.Capabilities;
+import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.Payload;
 import java.nio.charset.Charset;
 
-/** What a logged-in client asks for. One record per COM_*; a new one breaks every visitor until handled. */
+/** A command of a logged-in client. Each COM_* has one record, and the simple ones are nested here. */
 public sealed interface Command extends Payload
-        permits ComQuit,
-                ComInitDb,
+        permits Command.ComQuit,
+                Command.ComInitDb,
                 ComQuery,
-                ComFieldList,
-                ComRefresh,
-                ComShutdown,
-                ComStatistics,
-                ComProcessInfo,
-                ComProcessKill,
-                ComDebug,
-                ComPing,
+                Command.ComFieldList,
+                Command.ComRefresh,
+                Command.ComShutdown,
+                Command.ComStatistics,
+                Command.ComProcessInfo,
+                Command.ComProcessKill,
+                Command.ComDebug,
+                Command.ComPing,
                 ComChangeUser,
                 ComBinlogDump,
                 ComRegisterReplica,
@@ -28,17 +30,14 @@ public sealed interface Command extends Payload
                 ComStmtSendLongData,
                 ComStmtClose,
                 ComStmtReset,
-                ComSetOption,
+                Command.ComSetOption,
                 ComStmtFetch,
                 ComBinlogDumpGtid,
-                ComResetConnection,
+                Command.ComResetConnection,
                 ComStmtBulkExecute,
-                ComUnknown {
+                Command.ComUnknown {
     /** First byte, see {@link CommandCode}. */
     int code();
-
-    /** Calls the visitor's method for this kind of command. */
-    <R> R accept(Visitor<R> visitor);
 
     /**
      * Reads a whole payload, which stays the caller's.
@@ -78,59 +77,278 @@ public sealed interface Command extends Payload
     }
 
     /**
-     * One method per kind of command.
+     * {@code COM_QUIT}: goodbye. Never answered; the server closes the connection.
      *
-     * @param <R> what the methods return
+     * <pre>int&lt;1&gt; 0x01</pre>
+     *
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_quit.html">manual</a>
      */
-    interface Visitor<R> {
-        R quit(ComQuit command);
+    record ComQuit() implements Command {
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code());
+        }
 
-        R initDb(ComInitDb command);
+        @Override
+        public int code() {
+            return CommandCode.QUIT;
+        }
+    }
 
-        R query(ComQuery command);
+    /**
+     * {@code COM_INIT_DB}: use this database. Answered with OK.
+     *
+     * <pre>int&lt;1&gt; 0x02 | rest: name</pre>
+     *
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_init_db.html">manual</a>
+     */
+    record ComInitDb(String database) implements Command {
+        static ComInitDb read(ByteBuf payload) {
+            return new ComInitDb(Fields.readRestString(payload));
+        }
 
-        R fieldList(ComFieldList command);
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code());
+            ByteBufUtil.writeUtf8(out, database);
+        }
 
-        R refresh(ComRefresh command);
+        @Override
+        public int code() {
+            return CommandCode.INIT_DB;
+        }
+    }
 
-        R shutdown(ComShutdown command);
+    /**
+     * {@code COM_FIELD_LIST}: the columns of a table. Answered with column definitions, without their count, and EOF.
+     * Obsolete, still sent by the command-line clients for completion.
+     *
+     * <pre>int&lt;1&gt; 0x04 | terminated string: table | rest: pattern</pre>
+     *
+     * @param pattern for column names, with % and _; may be empty
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_field_list.html">manual</a>
+     */
+    record ComFieldList(String table, String pattern) implements Command {
+        static ComFieldList read(ByteBuf payload) {
+            return new ComFieldList(Fields.readTerminatedString(payload), Fields.readRestString(payload));
+        }
 
-        R statistics(ComStatistics command);
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code());
+            Fields.writeTerminatedString(out, table);
+            ByteBufUtil.writeUtf8(out, pattern);
+        }
 
-        R processInfo(ComProcessInfo command);
+        @Override
+        public int code() {
+            return CommandCode.FIELD_LIST;
+        }
+    }
 
-        R processKill(ComProcessKill command);
+    /**
+     * {@code COM_REFRESH}: flush something. Answered with OK. Obsolete.
+     *
+     * <pre>int&lt;1&gt; 0x07 | int&lt;1&gt; what, as bits</pre>
+     *
+     * @param what bits: 01 privileges, 02 logs, 04 tables and so on
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_refresh.html">manual</a>
+     */
+    record ComRefresh(int what) implements Command {
+        static ComRefresh read(ByteBuf payload) {
+            return new ComRefresh(Fields.readInt1(payload));
+        }
 
-        R debug(ComDebug command);
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code()).writeByte(what);
+        }
 
-        R ping(ComPing command);
+        @Override
+        public int code() {
+            return CommandCode.REFRESH;
+        }
+    }
 
-        R changeUser(ComChangeUser command);
+    /**
+     * {@code COM_SHUTDOWN}: stop the server. Obsolete in MySQL, alive in MariaDB.
+     *
+     * <pre>int&lt;1&gt; 0x08 | rest: how, mostly nothing or a zero byte</pre>
+     */
+    record ComShutdown(Bytes how) implements Command {
+        static ComShutdown read(ByteBuf payload) {
+            return new ComShutdown(Fields.readRest(payload));
+        }
 
-        R binlogDump(ComBinlogDump command);
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code());
+            how.write(out);
+        }
 
-        R registerReplica(ComRegisterReplica command);
+        @Override
+        public int code() {
+            return CommandCode.SHUTDOWN;
+        }
+    }
 
-        R stmtPrepare(ComStmtPrepare command);
+    /**
+     * {@code COM_STATISTICS}: a line of figures. Answered with bare text in one packet, no OK.
+     *
+     * <pre>int&lt;1&gt; 0x09</pre>
+     *
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_statistics.html">manual</a>
+     */
+    record ComStatistics() implements Command {
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code());
+        }
 
-        R stmtExecute(ComStmtExecute command);
+        @Override
+        public int code() {
+            return CommandCode.STATISTICS;
+        }
+    }
 
-        R stmtSendLongData(ComStmtSendLongData command);
+    /**
+     * {@code COM_PROCESS_INFO}: as SHOW PROCESSLIST. Answered with a result set. Obsolete.
+     *
+     * <pre>int&lt;1&gt; 0x0A</pre>
+     *
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_process_info.html">manual</a>
+     */
+    record ComProcessInfo() implements Command {
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code());
+        }
 
-        R stmtClose(ComStmtClose command);
+        @Override
+        public int code() {
+            return CommandCode.PROCESS_INFO;
+        }
+    }
 
-        R stmtReset(ComStmtReset command);
+    /**
+     * {@code COM_PROCESS_KILL}: end a connection. Answered with OK. Obsolete.
+     *
+     * <pre>int&lt;1&gt; 0x0C | int&lt;4&gt; connection</pre>
+     *
+     * @param connection its id, 32 bits
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_process_kill.html">manual</a>
+     */
+    record ComProcessKill(long connection) implements Command {
+        static ComProcessKill read(ByteBuf payload) {
+            return new ComProcessKill(Fields.readInt4(payload));
+        }
 
-        R setOption(ComSetOption command);
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code()).writeIntLE((int) connection);
+        }
 
-        R stmtFetch(ComStmtFetch command);
+        @Override
+        public int code() {
+            return CommandCode.PROCESS_KILL;
+        }
+    }
 
-        R binlogDumpGtid(ComBinlogDumpGtid command);
+    /**
+     * {@code COM_DEBUG}: write internals to the server's log. Answered with EOF, under DEPRECATE_EOF in the form of an
+     * OK.
+     *
+     * <pre>int&lt;1&gt; 0x0D</pre>
+     *
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_debug.html">manual</a>
+     */
+    record ComDebug() implements Command {
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code());
+        }
 
-        R resetConnection(ComResetConnection command);
+        @Override
+        public int code() {
+            return CommandCode.DEBUG;
+        }
+    }
 
-        R stmtBulkExecute(ComStmtBulkExecute command);
+    /**
+     * {@code COM_PING}: are you there? Answered with OK.
+     *
+     * <pre>int&lt;1&gt; 0x0E</pre>
+     *
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_ping.html">manual</a>
+     */
+    record ComPing() implements Command {
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code());
+        }
 
-        R unknown(ComUnknown command);
+        @Override
+        public int code() {
+            return CommandCode.PING;
+        }
+    }
+
+    /**
+     * {@code COM_SET_OPTION}: switch MULTI_STATEMENTS on or off. Answered with EOF, under DEPRECATE_EOF in the form of
+     * an OK.
+     *
+     * <pre>int&lt;1&gt; 0x1B | int&lt;2&gt; option</pre>
+     *
+     * @param option 0 on, 1 off
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_set_option.html">manual</a>
+     */
+    record ComSetOption(int option) implements Command {
+        static ComSetOption read(ByteBuf payload) {
+            return new ComSetOption(Fields.readInt2(payload));
+        }
+
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code()).writeShortLE(option);
+        }
+
+        @Override
+        public int code() {
+            return CommandCode.SET_OPTION;
+        }
+    }
+
+    /**
+     * {@code COM_RESET_CONNECTION}: forget the session's state, keep the login. Answered with OK.
+     *
+     * <pre>int&lt;1&gt; 0x1F</pre>
+     *
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_reset_connection.html">manual</a>
+     */
+    record ComResetConnection() implements Command {
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code());
+        }
+
+        @Override
+        public int code() {
+            return CommandCode.RESET_CONNECTION;
+        }
+    }
+
+    /**
+     * A command that this codec does not know: to be passed on, or answered with error 1047.
+     *
+     * <pre>int&lt;1&gt; code | rest</pre>
+     *
+     * @param body without the code
+     */
+    record ComUnknown(int code, Bytes body) implements Command {
+        @Override
+        public void write(ByteBuf out) {
+            out.writeByte(code);
+            body.write(out);
+        }
     }
 }
