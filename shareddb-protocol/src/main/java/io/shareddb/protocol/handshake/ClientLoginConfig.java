@@ -86,105 +86,42 @@ public record ClientLoginConfig(
                 Duration.ofSeconds(10));
     }
 
-    public ClientLoginConfig withDatabase(@Nullable String newDatabase) {
-        return new ClientLoginConfig(
-                user,
-                secret,
-                newDatabase,
-                capabilities,
-                collation,
-                maxPacketBytes,
-                attributes,
-                tls,
-                requestPublicKey,
-                timeout);
+    public ClientLoginConfig withDatabase(@Nullable String database) {
+        return copy(database, capabilities, collation, attributes, tls, requestPublicKey, timeout);
     }
 
-    public ClientLoginConfig withCapabilities(Capabilities newCapabilities) {
-        return new ClientLoginConfig(
-                user,
-                secret,
-                database,
-                newCapabilities,
-                collation,
-                maxPacketBytes,
-                attributes,
-                tls,
-                requestPublicKey,
-                timeout);
+    public ClientLoginConfig withCapabilities(Capabilities capabilities) {
+        return copy(database, capabilities, collation, attributes, tls, requestPublicKey, timeout);
     }
 
-    public ClientLoginConfig withCollation(int newCollation) {
-        return new ClientLoginConfig(
-                user,
-                secret,
-                database,
-                capabilities,
-                newCollation,
-                maxPacketBytes,
-                attributes,
-                tls,
-                requestPublicKey,
-                timeout);
+    public ClientLoginConfig withCollation(int collation) {
+        return copy(database, capabilities, collation, attributes, tls, requestPublicKey, timeout);
     }
 
-    public ClientLoginConfig withMaxPacketBytes(int newMaxPacketBytes) {
-        return new ClientLoginConfig(
-                user,
-                secret,
-                database,
-                capabilities,
-                collation,
-                newMaxPacketBytes,
-                attributes,
-                tls,
-                requestPublicKey,
-                timeout);
+    public ClientLoginConfig withAttributes(Map<String, String> attributes) {
+        return copy(database, capabilities, collation, attributes, tls, requestPublicKey, timeout);
     }
 
-    public ClientLoginConfig withAttributes(Map<String, String> newAttributes) {
-        return new ClientLoginConfig(
-                user,
-                secret,
-                database,
-                capabilities,
-                collation,
-                maxPacketBytes,
-                newAttributes,
-                tls,
-                requestPublicKey,
-                timeout);
+    public ClientLoginConfig withTls(@Nullable SslContext tls) {
+        return copy(database, capabilities, collation, attributes, tls, requestPublicKey, timeout);
     }
 
-    public ClientLoginConfig withTls(@Nullable SslContext newTls) {
-        return new ClientLoginConfig(
-                user,
-                secret,
-                database,
-                capabilities,
-                collation,
-                maxPacketBytes,
-                attributes,
-                newTls,
-                requestPublicKey,
-                timeout);
+    public ClientLoginConfig withRequestPublicKey(boolean requestPublicKey) {
+        return copy(database, capabilities, collation, attributes, tls, requestPublicKey, timeout);
     }
 
-    public ClientLoginConfig withRequestPublicKey(boolean newRequestPublicKey) {
-        return new ClientLoginConfig(
-                user,
-                secret,
-                database,
-                capabilities,
-                collation,
-                maxPacketBytes,
-                attributes,
-                tls,
-                newRequestPublicKey,
-                timeout);
+    public ClientLoginConfig withTimeout(Duration timeout) {
+        return copy(database, capabilities, collation, attributes, tls, requestPublicKey, timeout);
     }
 
-    public ClientLoginConfig withTimeout(Duration newTimeout) {
+    private ClientLoginConfig copy(
+            @Nullable String database,
+            Capabilities capabilities,
+            int collation,
+            Map<String, String> attributes,
+            @Nullable SslContext tls,
+            boolean requestPublicKey,
+            Duration timeout) {
         return new ClientLoginConfig(
                 user,
                 secret,
@@ -195,7 +132,7 @@ public record ClientLoginConfig(
                 attributes,
                 tls,
                 requestPublicKey,
-                newTimeout);
+                timeout);
     }
 
     /** The capabilities of a login to a server that offers {@code offered}. */

@@ -100,49 +100,24 @@ public record ServerLoginConfig(
         return attempt.capabilities().has(COMPRESS) ? Optional.of(Compression.zlib()) : Optional.empty();
     }
 
-    public ServerLoginConfig withCapabilities(Capabilities newCapabilities) {
-        return new ServerLoginConfig(
-                serverVersion,
-                threadId,
-                newCapabilities,
-                collation,
-                status,
-                defaultMethod,
-                tls,
-                timeout,
-                maxPacketBytes,
-                compression);
+    public ServerLoginConfig withCapabilities(Capabilities capabilities) {
+        return copy(capabilities, defaultMethod, tls, timeout);
     }
 
-    public ServerLoginConfig withDefaultMethod(String newDefaultMethod) {
-        return new ServerLoginConfig(
-                serverVersion,
-                threadId,
-                capabilities,
-                collation,
-                status,
-                newDefaultMethod,
-                tls,
-                timeout,
-                maxPacketBytes,
-                compression);
+    public ServerLoginConfig withDefaultMethod(String defaultMethod) {
+        return copy(capabilities, defaultMethod, tls, timeout);
     }
 
-    public ServerLoginConfig withTls(@Nullable SslContext newTls) {
-        return new ServerLoginConfig(
-                serverVersion,
-                threadId,
-                capabilities,
-                collation,
-                status,
-                defaultMethod,
-                newTls,
-                timeout,
-                maxPacketBytes,
-                compression);
+    public ServerLoginConfig withTls(@Nullable SslContext tls) {
+        return copy(capabilities, defaultMethod, tls, timeout);
     }
 
-    public ServerLoginConfig withTimeout(Duration newTimeout) {
+    public ServerLoginConfig withTimeout(Duration timeout) {
+        return copy(capabilities, defaultMethod, tls, timeout);
+    }
+
+    private ServerLoginConfig copy(
+            Capabilities capabilities, String defaultMethod, @Nullable SslContext tls, Duration timeout) {
         return new ServerLoginConfig(
                 serverVersion,
                 threadId,
@@ -151,7 +126,7 @@ public record ServerLoginConfig(
                 status,
                 defaultMethod,
                 tls,
-                newTimeout,
+                timeout,
                 maxPacketBytes,
                 compression);
     }
