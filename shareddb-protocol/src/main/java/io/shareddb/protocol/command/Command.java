@@ -323,7 +323,8 @@ public sealed interface Command extends Payload
      *
      * <pre>int&lt;1&gt; 0x1F</pre>
      *
-     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_reset_connection.html">manual</a>
+     * @see <a href="https://dev.mysql.com/doc/dev/mysql-server/latest/page_protocol_com_reset_connection.html">
+     *     manual</a>
      */
     record ComResetConnection() implements Command {
         @Override

@@ -2,22 +2,39 @@ package io.shareddb.protocol.packet;
 
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.capability.Capabilities;
+import io.shareddb.protocol.capability.Capability;
+import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.MalformedPacketException;
+import io.shareddb.protocol.wire.Packets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads responses to COM_QUERY and to commands without rows into memory: for administrative queries, whose answers are
- * small. Event loop only.
+ * Reads small responses into memory: text results, field lists and the status of commands without rows. Event loop
+ * only.
+ *
+ * <pre>Result → (Definitions → (EOF →) Rows →) done, or Result again if the status has MORE_RESULTS</pre>
  */
 public final class ResponseCollector {
+    private enum Expected {
+        NOTHING,
+        STATUS,
+        FIELDS,
+        RESULT,
+        DEFINITIONS,
+        DEFINITIONS_EOF,
+        ROWS
+    }
+
     private final Capabilities capabilities;
     private final int maxBytes;
-    private final ResponseTracker tracker;
     private final List<Response.Result> results = new ArrayList<>();
     private final List<ColumnDefinition> columns = new ArrayList<>();
     private final List<TextRow> rows = new ArrayList<>();
+    private Expected expected = Expected.NOTHING;
+    private int definitions;
     private long bytes;
 
     /**
@@ -27,16 +44,30 @@ public final class ResponseCollector {
     public ResponseCollector(Capabilities capabilities, int maxBytes) {
         this.capabilities = capabilities;
         this.maxBytes = maxBytes;
-        this.tracker = new ResponseTracker(capabilities);
     }
 
     /**
-     * A command was sent.
+     * Prepares for the response to a command, and discards the previous response.
      *
-     * @param commandCode see {@link io.shareddb.protocol.wire.CommandCode}
+     * @param commandCode see {@link CommandCode}
+     * @throws IllegalArgumentException if the command's response cannot be represented as a {@link Response}
      */
     public void begin(int commandCode) {
-        tracker.begin(commandCode);
+        expected = switch (commandCode) {
+            case CommandCode.QUERY, CommandCode.PROCESS_INFO -> Expected.RESULT;
+            case CommandCode.FIELD_LIST -> Expected.FIELDS;
+            case CommandCode.STMT_PREPARE,
+                    CommandCode.STMT_EXECUTE,
+                    CommandCode.STMT_BULK_EXECUTE,
+                    CommandCode.STMT_FETCH,
+                    CommandCode.STATISTICS,
+                    CommandCode.CHANGE_USER,
+                    CommandCode.BINLOG_DUMP,
+                    CommandCode.BINLOG_DUMP_GTID ->
+                throw new IllegalArgumentException(
+                        "commandCode: " + commandCode + " (expected: a command that returns text results or a status)");
+            default -> CommandCode.isSilent(commandCode) ? Expected.NOTHING : Expected.STATUS;
+        };
         results.clear();
         columns.clear();
         rows.clear();
@@ -50,33 +81,80 @@ public final class ResponseCollector {
      * @throws MalformedPacketException if the payload is no part of it, asks for a local file, or is too much
      */
     public Optional<Response> accept(ByteBuf payload) {
-        ResponsePart part = tracker.accept(payload);
-        switch (part) {
-            case DEFINITION -> columns.add(ColumnDefinition.read(payload, capabilities));
-            case ROW -> addRow(payload);
-            case OK, ROWS_END -> addResult(payload);
-            case ERROR -> {
-                ErrPacket error = ErrPacket.read(payload);
-                return Optional.of(new Response(results, Optional.of(error)));
-            }
-            case HEADER, DEFINITIONS_END -> {}
-            default -> throw new MalformedPacketException("cannot collect a response with " + part);
+        if (!payload.isReadable()) {
+            throw new MalformedPacketException("empty packet in a response");
         }
-        return tracker.isComplete() ? Optional.of(new Response(results, Optional.empty())) : Optional.empty();
+        int first = payload.getUnsignedByte(payload.readerIndex());
+        if (first == ErrPacket.HEADER && expected != Expected.NOTHING) {
+            expected = Expected.NOTHING;
+            return Optional.of(new Response(results, Optional.of(ErrPacket.read(payload))));
+        }
+        expected = switch (expected) {
+            case NOTHING ->
+                throw new MalformedPacketException(
+                        "the server sent a packet that nobody asked for: starts with 0x" + Integer.toHexString(first));
+            case STATUS -> {
+                addResult(payload);
+                yield Expected.NOTHING;
+            }
+            case FIELDS -> isEnd(payload, first) ? addResult(payload) : addField(payload);
+            case RESULT -> beginResult(payload, first);
+            case DEFINITIONS -> {
+                columns.add(ColumnDefinition.read(payload, capabilities));
+                yield nextDefinition();
+            }
+            case DEFINITIONS_EOF -> {
+                EofPacket.read(payload);
+                yield Expected.ROWS;
+            }
+            case ROWS -> isEnd(payload, first) ? addResult(payload) : addRow(payload);
+        };
+        return expected == Expected.NOTHING ? Optional.of(new Response(results, Optional.empty())) : Optional.empty();
     }
 
-    private void addRow(ByteBuf payload) {
+    private Expected beginResult(ByteBuf payload, int first) {
+        if (first == OkPacket.HEADER || first == EofPacket.HEADER) {
+            return addResult(payload);
+        }
+        if (first == LocalFileRequest.HEADER) {
+            throw new MalformedPacketException("cannot collect a response that requests a local file");
+        }
+        definitions = ResultSetHeader.read(payload, capabilities).definitions();
+        return nextDefinition();
+    }
+
+    private Expected nextDefinition() {
+        if (columns.size() < definitions) {
+            return Expected.DEFINITIONS;
+        }
+        return capabilities.has(Capability.DEPRECATE_EOF) ? Expected.ROWS : Expected.DEFINITIONS_EOF;
+    }
+
+    /** A row can also start with 0xFE, but then it is at least 16 MB long. */
+    private static boolean isEnd(ByteBuf payload, int first) {
+        return first == EofPacket.HEADER && payload.readableBytes() < Packets.MAX_BODY_BYTES;
+    }
+
+    private Expected addField(ByteBuf payload) {
+        columns.add(ColumnDefinition.read(payload, capabilities));
+        return Expected.FIELDS;
+    }
+
+    private Expected addRow(ByteBuf payload) {
         bytes += payload.readableBytes();
         if (bytes > maxBytes) {
             throw new MalformedPacketException(
                     MalformedPacketException.Reason.TOO_LARGE, "response of more than " + maxBytes + " bytes");
         }
         rows.add(TextRow.read(payload));
+        return Expected.ROWS;
     }
 
-    private void addResult(ByteBuf payload) {
-        results.add(new Response.Result(columns, rows, OkPacket.readEnd(payload, capabilities)));
+    private Expected addResult(ByteBuf payload) {
+        OkPacket ok = OkPacket.readEnd(payload, capabilities);
+        results.add(new Response.Result(columns, rows, ok));
         columns.clear();
         rows.clear();
+        return ok.status().has(StatusFlag.MORE_RESULTS) ? Expected.RESULT : Expected.NOTHING;
     }
 }

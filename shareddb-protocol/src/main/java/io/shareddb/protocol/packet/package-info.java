@@ -1,6 +1,5 @@
 /**
- * What servers send: OK, error and EOF, result sets, and the state machine that finds the end of a response without
- * decoding rows.
+ * The server's responses: OK, error and EOF packets, result sets, and a collector that reads them into memory.
  */
 @NullMarked
 package io.shareddb.protocol.packet;

@@ -166,17 +166,6 @@ public final class Fields {
         }
     }
 
-    /** How many bytes {@link #writeLengthEncodedInt} appends for {@code value}: 1, 3, 4 or 9. */
-    public static int lengthEncodedIntBytes(long value) {
-        if (Long.compareUnsigned(value, 251) < 0) {
-            return 1;
-        }
-        if (Long.compareUnsigned(value, 0xffff) <= 0) {
-            return 3;
-        }
-        return Long.compareUnsigned(value, 0xffffff) <= 0 ? 4 : 9;
-    }
-
     public static void writeLengthEncodedBytes(ByteBuf out, Bytes value) {
         writeLengthEncodedInt(out, value.length());
         value.write(out);

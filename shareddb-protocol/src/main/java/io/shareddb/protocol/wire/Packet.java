@@ -4,23 +4,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.DefaultByteBufHolder;
 
 /**
- * One packet with its header, that {@link PacketRunDecoder} was asked to show. Its content is counted: release it, or
- * write the content on.
+ * A framed packet that {@link PayloadEncoder} sends unchanged, without advancing its sequence counter. The content is
+ * reference-counted: release it or write it.
  */
 public final class Packet extends DefaultByteBufHolder {
     /** Owns {@code packet}, which starts with its header. */
     public Packet(ByteBuf packet) {
         super(packet);
-    }
-
-    /** Sequence number, 0 to 255. */
-    public int sequence() {
-        return Packets.sequence(content());
-    }
-
-    /** The body: a view that shares the reference count. */
-    public ByteBuf body() {
-        return Packets.body(content());
     }
 
     @Override

@@ -30,16 +30,6 @@ public final class Packets {
         return packet.getUnsignedByte(packet.readerIndex() + 3);
     }
 
-    /** Replaces the sequence number of {@code packet}, which starts at the reader index and stays the caller's. */
-    public static void setSequence(ByteBuf packet, int sequence) {
-        packet.setByte(packet.readerIndex() + 3, sequence);
-    }
-
-    /** The body of {@code packet}: a view that shares its reference count. */
-    public static ByteBuf body(ByteBuf packet) {
-        return packet.slice(packet.readerIndex() + HEADER_BYTES, packet.readableBytes() - HEADER_BYTES);
-    }
-
     /** Appends a header. */
     public static void writeHeader(ByteBuf out, int bodyLength, int sequence) {
         out.writeMediumLE(bodyLength).writeByte(sequence);

@@ -10,6 +10,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.shareddb.protocol.Golden;
@@ -22,11 +23,11 @@ import io.shareddb.protocol.auth.NativePassword;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.packet.SqlException;
 import io.shareddb.protocol.wire.Bytes;
-import io.shareddb.protocol.wire.PacketDecoder;
 import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -241,7 +242,8 @@ class LoginTest {
     void clientWithoutTheGreetingsMethodIsAskedAgainForItsOwn(String kind) throws Exception {
         InetSocketAddress server = serve(server(), credential(kind, "secret2"));
         LinkedBlockingQueue<String> received = new LinkedBlockingQueue<>();
-        Channel channel = loopback.connect(server, pipeline -> pipeline.addLast(new PacketDecoder(null))
+        Channel channel = loopback.connect(server, pipeline -> pipeline.addLast(
+                        new LengthFieldBasedFrameDecoder(ByteOrder.LITTLE_ENDIAN, 1024, 0, 3, 1, 0, true))
                 .addLast(new ChannelInboundHandlerAdapter() {
                     @Override
                     public void channelRead(ChannelHandlerContext ctx, Object packet) {

@@ -8,16 +8,19 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.shareddb.protocol.Golden;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.ServerStatus;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.wire.Packets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,11 +40,13 @@ class ResponseStreamTest {
     private final StringBuilder toClient = new StringBuilder();
     private final List<String> events = new ArrayList<>();
     private boolean hold;
+    private int pieces;
 
     private final ResponseStream.Sink sink = new ResponseStream.Sink() {
         @Override
         public void bytes(ByteBuf packets) {
             toClient.append(ByteBufUtil.hexDump(packets));
+            pieces++;
             packets.release();
         }
 
@@ -196,6 +201,111 @@ class ResponseStreamTest {
                         + "0100000543"
                         + ("05000006" + "fe00000200"));
         assertThat(events).containsExactly("prepared 7", "done");
+    }
+
+    /** Returns a recorded response as packets, in hexadecimal. */
+    private static String recorded(String name) {
+        ByteBuf packets = Unpooled.buffer();
+        int sequence = 1;
+        for (ByteBuf payload : Golden.payloads(name)) {
+            Packets.writeHeader(packets, payload.readableBytes(), sequence++);
+            packets.writeBytes(payload);
+        }
+        return ByteBufUtil.hexDump(packets);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "response_query_mariadb1145, RESULTS",
+        "response_query_mysql97, RESULTS",
+        "response_multi_mariadb1145, RESULTS",
+        "response_multi_mysql97, RESULTS",
+        "response_field_list_mariadb1145, ROWS",
+        "response_field_list_mysql97, ROWS",
+        "response_prepare_mariadb1145, PREPARED",
+        "response_prepare_mysql97, PREPARED",
+        "response_execute_mariadb1145, EXECUTION",
+        "response_execute_mysql97, EXECUTION",
+        "response_execute_cursor_mariadb1145, EXECUTION",
+        "response_execute_cursor_mysql97, EXECUTION",
+        "response_fetch_mariadb1145, ROWS",
+        "response_fetch_mysql97, ROWS",
+        "response_statistics_mariadb1145, TEXT",
+        "response_statistics_mysql97, TEXT",
+        "response_set_option_mariadb1145, RESULTS",
+        "response_set_option_mysql97, RESULTS",
+        "err_syntax_mysql97, RESULTS",
+        "err_syntax_mysql97, PREPARED",
+        "err_syntax_mysql97, ROWS",
+        "ok_insert_mariadb1145, RESULTS",
+    })
+    void recordedResponseEndsWithItsLastByte(String name, ResponseStream.Form form) {
+        String response = recorded(name);
+        int lastByte = response.length() - 2;
+        ResponseStream stream = stream(form, ENGINE);
+
+        feed(stream, response.substring(0, lastByte), 7);
+        assertThat(events).doesNotContain("done");
+        feed(stream, response.substring(lastByte), 1);
+
+        assertThat(events).endsWith("done");
+        assertThat(toClient).hasToString(response);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"query, RESULTS", "prepare, PREPARED", "execute_cursor, EXECUTION", "fetch, ROWS"})
+    void oldClientGetsAsManyPacketsAsFromARealServer(String command, ResponseStream.Form form) {
+        for (String server : List.of("mariadb1145", "mysql97")) {
+            ResponseStream stream = stream(form, OLD);
+
+            feed(stream, recorded("response_" + command + "_" + server), 1000);
+
+            assertThat(events).endsWith("done");
+            assertThat(stream.lastSequence())
+                    .isEqualTo(Golden.payloads("response_" + command + "_eof_" + server)
+                            .size());
+            events.clear();
+        }
+    }
+
+    @Test
+    void responseContinuesAfterALocalFile() {
+        ResponseStream stream = stream(ResponseStream.Form.RESULTS, ENGINE);
+
+        feed(stream, recorded("file_request_mysql97"), 1000);
+        assertThat(events).containsExactly("infile");
+        feed(stream, OK_GTID, 1000);
+
+        assertThat(events).containsExactly("infile", "ok 0-1-7", "done");
+    }
+
+    @Test
+    void rowsPassInOnePiecePerRead() {
+        ResponseStream stream = stream(ResponseStream.Form.RESULTS, ENGINE);
+        String response = COUNT_1 + COLUMN_2 + ROW_3.repeat(2000) + END_4;
+
+        feed(stream, response, 4096);
+
+        assertThat(toClient).hasToString(response);
+        assertThat(stream.rows()).isEqualTo(2000);
+        assertThat(pieces).isEqualTo(3);
+    }
+
+    @Test
+    void rowOf16MegabytesIsNotAnEnd() {
+        ResponseStream stream = stream(ResponseStream.Form.ROWS, ENGINE);
+
+        stream.feed(Unpooled.buffer(4 + 0xffffff)
+                .writeMediumLE(0xffffff)
+                .writeByte(1)
+                .writeByte(0xfe)
+                .writeZero(0xffffff - 1));
+        feed(stream, "01000002" + "fe", 1000); // the rest of the row
+        assertThat(events).isEmpty();
+        feed(stream, END_4, 1000);
+
+        assertThat(events).containsExactly("ok", "done");
+        assertThat(stream.rows()).isEqualTo(1);
     }
 
     @ParameterizedTest

@@ -29,7 +29,7 @@ class FieldsTest {
         ByteBuf out = Unpooled.buffer();
         Fields.writeLengthEncodedInt(out, value);
         assertThat(ByteBufUtil.hexDump(out)).isEqualTo(hex);
-        assertThat(Fields.lengthEncodedIntBytes(value)).isEqualTo(hex.length() / 2);
+
         for (ByteBuf cut : Golden.cuts(out)) {
             assertThatThrownBy(() -> Fields.readLengthEncodedInt(cut)).isInstanceOf(MalformedPacketException.class);
         }

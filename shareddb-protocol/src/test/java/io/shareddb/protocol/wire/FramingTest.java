@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.CompositeByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -178,100 +177,18 @@ class FramingTest {
     }
 
     @Test
-    void packetsComeWithTheirHeadersAndAreNotJoined() {
-        EmbeddedChannel channel = new EmbeddedChannel(new PacketDecoder(null));
-        channel.writeInbound(Golden.hex("020000 05 6162 000000 09"));
-        assertThat(readHex(channel)).containsExactly("020000056162", "00000009");
-        channel.finishAndReleaseAll();
-    }
-
-    @Test
-    void runsAndShownPacketsAreAllTheBytesInOrderHoweverTheyComeIn() {
-        Random random = new Random(5);
-        for (int round = 0; round < 2000; round++) {
-            CompositeByteBuf stream = Unpooled.compositeBuffer();
-            List<String> shown = new ArrayList<>();
-            int packets = random.nextInt(8);
-            for (int i = 0; i < packets; i++) {
-                byte[] body = new byte[random.nextInt(4) == 0 ? 0 : random.nextInt(12)];
-                random.nextBytes(body);
-                ByteBuf packet = Unpooled.buffer();
-                Packets.writeHeader(packet, body.length, i);
-                packet.writeBytes(body);
-                if (body.length == 0 || body[0] >= 0) {
-                    shown.add(ByteBufUtil.hexDump(packet));
-                }
-                stream.addComponent(true, packet);
-            }
-            EmbeddedChannel channel = new EmbeddedChannel(
-                    new PacketRunDecoder((length, first) -> length > 0 && first > 127, new SequenceCounter()));
-            String sent = ByteBufUtil.hexDump(stream);
-            while (stream.isReadable()) {
-                int length = 1 + random.nextInt(Math.min(stream.readableBytes(), 10));
-                channel.writeInbound(Unpooled.copiedBuffer(stream.readSlice(length)));
-            }
-            StringBuilder all = new StringBuilder();
-            List<String> seen = new ArrayList<>();
-            for (Object part = channel.readInbound(); part != null; part = channel.readInbound()) {
-                ByteBuf bytes = part instanceof Packet packet ? packet.content() : (ByteBuf) part;
-                all.append(ByteBufUtil.hexDump(bytes));
-                if (part instanceof Packet) {
-                    seen.add(ByteBufUtil.hexDump(bytes));
-                }
-                bytes.release();
-            }
-            assertThat(all).hasToString(sent);
-            assertThat(seen).isEqualTo(shown);
-            assertThat(channel.finish()).isFalse();
-        }
-    }
-
-    @Test
-    void partsOfALongPayloadPassInRunsUnasked() {
-        List<Integer> asked = new ArrayList<>();
-        EmbeddedChannel channel = new EmbeddedChannel(new PacketRunDecoder(
-                (length, first) -> {
-                    asked.add(length);
-                    return true;
-                },
-                null));
-        channel.writeInbound(
-                Unpooled.buffer().writeMediumLE(0xffffff).writeByte(0).writeZero(0xffffff));
-        channel.writeInbound(Golden.hex("010000 01 fe 020000 02 6162"));
-        assertThat(asked).containsExactly(0xffffff, 2);
-        channel.finishAndReleaseAll();
-    }
-
-    @Test
-    void removedRunDecoderHandsOnWhatItHolds() {
-        EmbeddedChannel channel = new EmbeddedChannel(new PacketRunDecoder((length, first) -> false, null));
-        channel.writeInbound(Golden.hex("050000 00 6162"));
-        assertThat(readHex(channel)).isEmpty();
-        channel.pipeline().removeFirst();
-        assertThat(readHex(channel)).containsExactly("050000006162");
-        channel.finishAndReleaseAll();
-    }
-
-    @Test
     void randomBytesNeverHurt() {
         Random random = new Random(9);
         for (int i = 0; i < 3000; i++) {
             byte[] noise = new byte[random.nextInt(40)];
             random.nextBytes(noise);
-            for (int kind = 0; kind < 3; kind++) {
-                EmbeddedChannel channel = new EmbeddedChannel(
-                        kind == 0
-                                ? new PayloadDecoder(new SequenceCounter(), 1000)
-                                : kind == 1
-                                        ? new PacketDecoder(new SequenceCounter())
-                                        : new PacketRunDecoder((length, first) -> first % 2 == 0, null));
-                try {
-                    channel.writeInbound(Unpooled.copiedBuffer(noise));
-                } catch (MalformedPacketException e) {
-                    assertThat(e.reason()).isIn(Reason.OUT_OF_ORDER, Reason.TOO_LARGE);
-                }
-                channel.finishAndReleaseAll();
+            EmbeddedChannel channel = new EmbeddedChannel(new PayloadDecoder(new SequenceCounter(), 1000));
+            try {
+                channel.writeInbound(Unpooled.copiedBuffer(noise));
+            } catch (MalformedPacketException e) {
+                assertThat(e.reason()).isIn(Reason.OUT_OF_ORDER, Reason.TOO_LARGE);
             }
+            channel.finishAndReleaseAll();
         }
     }
 }

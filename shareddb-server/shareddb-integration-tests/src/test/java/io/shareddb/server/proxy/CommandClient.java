@@ -17,8 +17,6 @@ import io.shareddb.protocol.handshake.AuthSwitchRequest;
 import io.shareddb.protocol.handshake.Greeting;
 import io.shareddb.protocol.handshake.LoginPacket;
 import io.shareddb.protocol.packet.OkPacket;
-import io.shareddb.protocol.packet.ResponsePart;
-import io.shareddb.protocol.packet.ResponseTracker;
 import io.shareddb.protocol.wire.Bytes;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Fields;

@@ -25,8 +25,6 @@ import io.shareddb.protocol.packet.EofPacket;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.PrepareOk;
-import io.shareddb.protocol.packet.ResponsePart;
-import io.shareddb.protocol.packet.ResponseTracker;
 import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.protocol.wire.Bytes;

@@ -1,7 +1,17 @@
-package io.shareddb.protocol.packet;
+package io.shareddb.server.proxy;
+
+import io.shareddb.protocol.packet.BinaryRow;
+import io.shareddb.protocol.packet.ColumnDefinition;
+import io.shareddb.protocol.packet.EofPacket;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.LocalFileRequest;
+import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.packet.PrepareOk;
+import io.shareddb.protocol.packet.ResultSetHeader;
+import io.shareddb.protocol.packet.TextRow;
 
 /** What a packet of a response is, see {@link ResponseTracker}. */
-public enum ResponsePart {
+enum ResponsePart {
     /** {@link OkPacket}: a statement without rows is done. */
     OK,
     /** {@link ErrPacket}: the response is over. */
@@ -28,7 +38,5 @@ public enum ResponsePart {
     /** A step of an authentication method: the client speaks next. */
     AUTHENTICATION,
     /** An event of the binlog. */
-    EVENT,
-    /** A further part of a payload of 16 MB and more. */
-    CONTINUATION
+    EVENT
 }

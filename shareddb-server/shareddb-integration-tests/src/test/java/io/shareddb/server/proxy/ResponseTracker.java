@@ -1,4 +1,4 @@
-package io.shareddb.protocol.packet;
+package io.shareddb.server.proxy;
 
 import static io.shareddb.protocol.capability.StatusFlag.CURSOR_EXISTS;
 import static io.shareddb.protocol.capability.StatusFlag.MORE_RESULTS;
@@ -8,13 +8,20 @@ import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.capability.Capabilities;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.ServerStatus;
+import io.shareddb.protocol.packet.EofPacket;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.LocalFileRequest;
+import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.packet.PrepareOk;
+import io.shareddb.protocol.packet.ResultSetHeader;
 import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.protocol.wire.Fields;
 import io.shareddb.protocol.wire.MalformedPacketException;
 import io.shareddb.protocol.wire.Packets;
 
 /**
- * Finds the end of a server's response without decoding its rows. Event loop only; one per connection.
+ * Finds the end of a server's response for the test clients. It shares no state machine with the proxy, so the tests
+ * check the proxy's responses independently. Not thread-safe.
  *
  * <pre>
  * QUERY, EXECUTE, …   First → done | File → First | Definitions → (EOF →) Rows → done or, with MORE_RESULTS, First
@@ -24,11 +31,12 @@ import io.shareddb.protocol.wire.Packets;
  * others              one packet → done; none for COM_QUIT, COM_STMT_CLOSE, COM_STMT_SEND_LONG_DATA
  * </pre>
  *
- * <p>Call {@link #begin} when a command is sent. Then give it each payload of the server ({@link #accept}), or each
- * packet ({@link #acceptPacket}). Where packets are passed on in bulk, ask {@link #skip} first, which needs only a
- * packet's length and first byte.
+ * <p>Call {@link #begin} when a command is sent, and then pass each payload of the server to {@link #accept}.
  */
-public final class ResponseTracker {
+final class ResponseTracker {
+    private static final int MAX_EOF_BYTES = 8;
+    private static final int MIN_OK_BYTES = 7;
+
     /** What the next packet is. */
     private enum Expected {
         NOTHING,
@@ -52,13 +60,11 @@ public final class ResponseTracker {
     private int definitionsLeft;
     private int columnsAfterParameters;
     private boolean definitionsFollow;
-    private boolean clientTurn;
-    private boolean continues;
     private ServerStatus status = ServerStatus.AUTOCOMMIT;
     private ResponsePart part = ResponsePart.OK;
 
     /** @param capabilities of the connection */
-    public ResponseTracker(Capabilities capabilities) {
+    ResponseTracker(Capabilities capabilities) {
         this.capabilities = capabilities;
         this.deprecateEof = capabilities.has(Capability.DEPRECATE_EOF);
     }
@@ -68,10 +74,8 @@ public final class ResponseTracker {
      *
      * @param commandCode see {@link CommandCode}
      */
-    public void begin(int commandCode) {
+    void begin(int commandCode) {
         command = commandCode;
-        clientTurn = false;
-        continues = false;
         outParameters = false;
         definitionsLeft = 0;
         columnsAfterParameters = 0;
@@ -89,23 +93,8 @@ public final class ResponseTracker {
     }
 
     /** If the whole response is in. */
-    public boolean isComplete() {
+    boolean isComplete() {
         return expected == Expected.NOTHING;
-    }
-
-    /** If the server waits for the client: for a file, or for a step of the authentication. */
-    public boolean isClientTurn() {
-        return clientTurn;
-    }
-
-    /** The flags of the last OK or end of rows. */
-    public ServerStatus status() {
-        return status;
-    }
-
-    /** What the last packet was. */
-    public ResponsePart part() {
-        return part;
     }
 
     /**
@@ -116,7 +105,7 @@ public final class ResponseTracker {
      * @param first byte of the body, 0 to 255; anything if {@code length} is 0
      * @return if the packet is dealt with
      */
-    public boolean skip(int length, int first) {
+    private boolean skip(int length, int first) {
         boolean skipped =
                 switch (expected) {
                     case ROWS -> !isEnd(length, first);
@@ -141,26 +130,8 @@ public final class ResponseTracker {
 
     /** If a packet among rows is an end or an error: a row that starts with FE is 16 MB long at least. */
     private boolean isEnd(int length, int first) {
-        int maxBytes = deprecateEof ? Packets.MAX_BODY_BYTES - 1 : EofPacket.MAX_BYTES;
+        int maxBytes = deprecateEof ? Packets.MAX_BODY_BYTES - 1 : MAX_EOF_BYTES;
         return length == 0 || first == ErrPacket.HEADER || (first == EofPacket.HEADER && length <= maxBytes);
-    }
-
-    /**
-     * Counts a packet as it was on the wire, parts of long payloads one by one.
-     *
-     * @param packet with its header, from {@link io.shareddb.protocol.wire.PacketDecoder}; stays the caller's and
-     *     unread
-     * @return what it is
-     * @throws MalformedPacketException if it cannot be part of the response
-     */
-    public ResponsePart acceptPacket(ByteBuf packet) {
-        boolean continuation = continues;
-        continues = Packets.bodyLength(packet) == Packets.MAX_BODY_BYTES;
-        if (continuation) {
-            part = ResponsePart.CONTINUATION;
-            return part;
-        }
-        return accept(Packets.body(packet));
     }
 
     /**
@@ -170,7 +141,7 @@ public final class ResponseTracker {
      * @return what it is
      * @throws MalformedPacketException if it cannot be part of the response
      */
-    public ResponsePart accept(ByteBuf payload) {
+    ResponsePart accept(ByteBuf payload) {
         int length = payload.readableBytes();
         int first = length == 0 ? 0 : payload.getUnsignedByte(payload.readerIndex());
         if (skip(length, first)) {
@@ -179,7 +150,6 @@ public final class ResponseTracker {
         if (length == 0 && expected != Expected.TEXT) {
             throw new MalformedPacketException("empty packet in the response to command " + command);
         }
-        clientTurn = false;
         part = inspect(payload.slice(), first);
         return part;
     }
@@ -220,8 +190,7 @@ public final class ResponseTracker {
             return ResponsePart.OK;
         }
         if (first == LocalFileRequest.HEADER) {
-            clientTurn = true; // and then First again: OK or error
-            return ResponsePart.FILE_REQUEST;
+            return ResponsePart.FILE_REQUEST; // OK or an error follows the file
         }
         definitionsLeft = ResultSetHeader.read(body, capabilities).definitions();
         expected = Expected.DEFINITIONS;
@@ -298,15 +267,14 @@ public final class ResponseTracker {
             finishStatement(body);
             return ResponsePart.OK;
         }
-        clientTurn = true;
         return ResponsePart.AUTHENTICATION;
     }
 
     /** Reads the status flags, which alone say whether another result follows. */
     private void finishStatement(ByteBuf body) {
-        if (OkPacket.isEof(body)) {
+        if (body.getUnsignedByte(body.readerIndex()) == EofPacket.HEADER && body.readableBytes() < MIN_OK_BYTES) {
             status = EofPacket.read(body).status();
-            if (outParameters) { // MySQL says so before the row alone
+            if (outParameters) { // MySQL sets these flags only in the EOF before the row
                 status = status.with(OUT_PARAMETERS).with(MORE_RESULTS);
             }
             outParameters = false;
