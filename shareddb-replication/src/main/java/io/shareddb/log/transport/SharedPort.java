@@ -16,7 +16,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.util.NetUtil;
 import io.shareddb.log.tls.PendingConnections;
-import io.shareddb.protocol.transport.EventLoops;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
@@ -25,6 +24,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +49,7 @@ public final class SharedPort implements AutoCloseable {
     private final InetSocketAddress second;
     private final PendingConnections pending;
     private final Channel server;
-    private volatile @Nullable NettyLogTransport log;
+    private volatile @Nullable Consumer<Channel> log;
 
     /**
      * Starts to listen. Connections for the log are closed until a {@link NettyLogTransport} has started on this port.
@@ -62,10 +62,10 @@ public final class SharedPort implements AutoCloseable {
     public SharedPort(InetSocketAddress bind, InetSocketAddress second, PendingConnections pending) throws IOException {
         this.second = second;
         this.pending = pending;
-        this.group = EventLoops.start(1, "shareddb-port-" + bind.getPort());
+        this.group = LogEventLoop.newGroup("shareddb-port-" + bind.getPort());
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
-                .channel(EventLoops.serverChannel(group))
+                .channel(LogEventLoop.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -98,9 +98,9 @@ public final class SharedPort implements AutoCloseable {
         return (InetSocketAddress) server.localAddress();
     }
 
-    /** Selects the transport that gets the log's connections; null closes them. */
-    void deliverTo(@Nullable NettyLogTransport transport) {
-        log = transport;
+    /** Sets the receiver of the log's connections, which arrive without an event loop. Null closes them. */
+    void deliverTo(@Nullable Consumer<Channel> receiver) {
+        log = receiver;
     }
 
     /** Exempts a connection of the log from the limit on pending connections. */
@@ -111,11 +111,11 @@ public final class SharedPort implements AutoCloseable {
     }
 
     private void moveToLog(Channel channel) {
-        NettyLogTransport transport = log;
-        if (transport == null) {
+        Consumer<Channel> receiver = log;
+        if (receiver == null) {
             channel.close();
         } else {
-            channel.deregister().addListener(done -> transport.adopt(channel));
+            channel.deregister().addListener(done -> receiver.accept(channel));
         }
     }
 
@@ -123,7 +123,7 @@ public final class SharedPort implements AutoCloseable {
         String header = proxyHeader(peer) + (char) first;
         ChannelFuture connecting = new Bootstrap()
                 .group(peer.eventLoop())
-                .channel(EventLoops.clientChannel(group))
+                .channel(LogEventLoop.clientChannel())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .handler(new Pipe(peer))
                 .connect(second);
