@@ -23,10 +23,12 @@ import java.util.Optional;
  * What the management API tells of the cluster, and does with it. Thread-safe.
  *
  * @param monitor watches from its start on
+ * @param registry runs the operations of this node
  * @param operations where anybody can start something long
  * @param groups of endpoints
  */
-record ClusterFeatures(ClusterMonitor monitor, OperationEndpoints operations, List<EndpointGroup> groups) {
+record ClusterFeatures(
+        ClusterMonitor monitor, OperationRegistry registry, OperationEndpoints operations, List<EndpointGroup> groups) {
     ClusterFeatures {
         groups = List.copyOf(groups);
     }
@@ -59,6 +61,7 @@ record ClusterFeatures(ClusterMonitor monitor, OperationEndpoints operations, Li
         NodeQuestions questions = new NodeQuestions(nodes, monitor);
         return new ClusterFeatures(
                 monitor,
+                running,
                 operations,
                 List.of(
                         new ClusterEndpoints(

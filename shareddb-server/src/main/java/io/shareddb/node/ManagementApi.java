@@ -2,6 +2,7 @@ package io.shareddb.node;
 
 import io.shareddb.api.audit.AuditWriter;
 import io.shareddb.api.backup.BackupFeature;
+import io.shareddb.api.backup.BackupRoutes;
 import io.shareddb.api.changes.ChangeEndpoints;
 import io.shareddb.api.check.CheckEndpoints;
 import io.shareddb.api.check.CheckTimer;
@@ -143,14 +144,11 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
         features.add(new DiagnosticsEndpoints(Diagnostics.of(node.layout(), node.config())));
         BackupFeature backups = cleanup.add(
                 "backups",
-                new BackupFeature(
-                        new NodeBackups(node, data),
-                        cluster.monitor(),
-                        nodes,
-                        cluster.operations(),
-                        EndpointGroup.find(features, "PATCH", "/v1/settings")));
-        features.addAll(backups.endpoints());
-        features.add(new OriginalBackupEndpoints(backups.endpoints()));
+                new BackupFeature(new NodeBackups(node, data), cluster.monitor(), nodes, cluster.registry()));
+        List<EndpointGroup> backupEndpoints =
+                BackupRoutes.of(backups, cluster.operations(), EndpointGroup.find(features, "PATCH", "/v1/settings"));
+        features.addAll(backupEndpoints);
+        features.add(new OriginalBackupEndpoints(backupEndpoints));
         features.add(new DataEndpoints(data, backups::at));
         features.addAll(history(node, nodes, data));
         features.add(new ChangeEndpoints(
@@ -218,7 +216,7 @@ record ManagementApi(ManagementServer server, ClusterMonitor monitor, AuditWrite
         cleanup.add(
                 "self-check",
                 new CheckTimer(
-                        check, () -> CheckConfig.of(node.config()), cluster.monitor(), cluster.operations(), clock));
+                        check, () -> CheckConfig.of(node.config()), cluster.monitor(), cluster.registry(), clock));
         return new CheckEndpoints(check, cluster.operations(), nodes);
     }
 }

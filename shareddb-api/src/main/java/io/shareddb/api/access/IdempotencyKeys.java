@@ -6,7 +6,7 @@ import io.shareddb.api.endpoint.ForwardedResponse;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
-import io.shareddb.api.http.JsonResponses;
+import io.shareddb.api.http.JsonBytes;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.store.ClusterTables;
@@ -111,8 +111,8 @@ public final class IdempotencyKeys {
                 throw e;
             }
             // Other errors are kept: a procedure that fails may have committed a part.
-            response = new Response.Whole(
-                    e.problem().status(), Problem.MEDIA_TYPE, JsonResponses.json(e.problem()), Map.of());
+            response =
+                    new Response.Whole(e.problem().status(), Problem.MEDIA_TYPE, JsonBytes.of(e.problem()), Map.of());
         }
         if (response instanceof Response.Whole whole && whole.body().length <= MAX_RESPONSE_BYTES) {
             byte[] attempt = seal(
@@ -150,11 +150,11 @@ public final class IdempotencyKeys {
         if (response == null) {
             throw new ProblemException(UNKNOWN);
         }
-        return response.whole().with("Idempotent-Replayed", "true");
+        return Response.of(response).with("Idempotent-Replayed", "true");
     }
 
     private byte[] seal(String id, Attempt attempt) {
-        return sealer.seal(JsonResponses.json(attempt), about(id));
+        return sealer.seal(JsonBytes.of(attempt), about(id));
     }
 
     private static String about(String id) {
@@ -162,6 +162,6 @@ public final class IdempotencyKeys {
     }
 
     private static String hash(Object... parts) {
-        return HexFormat.of().formatHex(Digests.sha256(JsonResponses.json(parts)));
+        return HexFormat.of().formatHex(Digests.sha256(JsonBytes.of(parts)));
     }
 }

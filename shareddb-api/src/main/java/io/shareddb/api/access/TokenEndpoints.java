@@ -3,7 +3,6 @@ package io.shareddb.api.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
-import io.shareddb.api.endpoint.Preview;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
@@ -43,7 +42,7 @@ public final class TokenEndpoints implements EndpointGroup {
     private Response revoke(Request request) {
         String id = request.path("token");
         if (request.dryRun()) {
-            return Preview.allowing("The API token " + tokens.require(id).name() + " will be revoked.");
+            return Response.preview("The API token " + tokens.require(id).name() + " will be revoked.");
         }
         tokens.revoke(id);
         return Response.nothing();
@@ -69,7 +68,7 @@ public final class TokenEndpoints implements EndpointGroup {
                     Problem.badRequest("days: " + days.asText() + " (expected: 1 to " + MAX_DAYS + ", or null)"));
         }
         if (request.dryRun()) {
-            return Preview.allowing("The API token " + name + " will be created with the scope " + wanted + ".");
+            return Response.preview("The API token " + name + " will be created with the scope " + wanted + ".");
         }
         ApiTokens.Created created = tokens.add(
                 name,

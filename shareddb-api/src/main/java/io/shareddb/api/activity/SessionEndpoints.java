@@ -119,7 +119,7 @@ public final class SessionEndpoints implements EndpointGroup {
                 .flatMap(Optional::stream)
                 .filter(answer -> answer.status() != 404)
                 .findFirst()
-                .<Response>map(ForwardedResponse::whole)
+                .<Response>map(Response::of)
                 .orElseThrow(() -> new ProblemException(unknown(id, answers)));
     }
 

@@ -10,12 +10,11 @@ import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
 import io.shareddb.api.endpoint.ForwardedRequest;
 import io.shareddb.api.endpoint.Place;
-import io.shareddb.api.endpoint.Preview;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
-import io.shareddb.api.http.JsonResponses;
-import io.shareddb.api.http.Operations;
+import io.shareddb.api.http.Futures;
+import io.shareddb.api.http.JsonBytes;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.management.OperationEndpoints;
@@ -25,7 +24,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -46,6 +44,7 @@ final class BackupEndpoints implements EndpointGroup {
     private final BackupCatalog catalog;
     private final Timeline timeline;
     private final Backups backups;
+    private final BackupStarter starter;
     private final OperationEndpoints operations;
     private final Endpoint changeSettings;
 
@@ -61,11 +60,17 @@ final class BackupEndpoints implements EndpointGroup {
             Timeline.@Nullable Coverage coverage,
             List<String> warnings) {}
 
-    BackupEndpoints(Timeline timeline, Backups backups, OperationEndpoints operations, Endpoint changeSettings) {
+    BackupEndpoints(
+            Timeline timeline,
+            Backups backups,
+            BackupStarter starter,
+            OperationEndpoints operations,
+            Endpoint changeSettings) {
         this.host = timeline.host();
         this.catalog = timeline.catalog();
         this.timeline = timeline;
         this.backups = backups;
+        this.starter = starter;
         this.operations = operations;
         this.changeSettings = changeSettings;
     }
@@ -125,7 +130,7 @@ final class BackupEndpoints implements EndpointGroup {
     }
 
     /** Starts a backup here, or on the node that is to make it. */
-    Response create(Request request) {
+    private Response create(Request request) {
         ObjectNode body = (ObjectNode) request.json();
         Backup.Kind kind = body.path("scheduled").asBoolean() ? Backup.Kind.scheduled : Backup.Kind.manual;
         if (kind == Backup.Kind.scheduled && !request.caller().scope().includes(Scope.ADMIN)) {
@@ -136,12 +141,12 @@ final class BackupEndpoints implements EndpointGroup {
                 name(body.path("name").asText(""), kind.name()),
                 kind,
                 request.caller().name());
-        NodeView node = donor(body.path("node").asText(""));
+        NodeView node = starter.donor(body.path("node").asText(""));
         if (request.dryRun()) {
-            return Preview.allowing(node.name() + " will create and store the backup. Writes continue.");
+            return Response.preview(node.name() + " will create and store the backup. Writes continue.");
         }
         NodeId id = new NodeId(node.memberId());
-        Request canonical = request.withBody(JsonResponses.json(
+        Request canonical = request.withBody(JsonBytes.of(
                 List.of(order.name(), kind, body.path("verify").asBoolean()))); // forwarding changes the body
         return operations
                 .repeated(canonical, "backup", null)
@@ -151,36 +156,19 @@ final class BackupEndpoints implements EndpointGroup {
                                 "backup",
                                 "Backup " + order.name(),
                                 null,
-                                Job.task(host, job -> backups.create(
-                                                order, body.path("verify").asBoolean(), job)
-                                        .view()))
-                        : forward(id, ALL, request, JsonResponses.json(body.put("node", id.value()))));
-    }
-
-    /** The follower with the most room, so that backups spread over the nodes; the leader if there is none. */
-    private NodeView donor(String wanted) {
-        return timeline.monitor().view().nodes().stream()
-                .filter(node -> node.serves() && !node.kind().equals("witness"))
-                .filter(node -> wanted.isEmpty() || wanted.equals(node.name()) || wanted.equals(node.memberId()))
-                .max(Comparator.comparing((NodeView node) -> !node.role().equals("leader"))
-                        .thenComparingLong(
-                                node -> node.disk() == null ? 0 : node.disk().freeBytes()))
-                .orElseThrow(() -> new ProblemException(Problem.conflict(
-                        wanted.isEmpty()
-                                ? "no node has a ready engine"
-                                : wanted + " is not a node with a ready engine")));
+                                starter.task(order, body.path("verify").asBoolean()))
+                        : forward(id, ALL, request, JsonBytes.of(body.put("node", id.value()))));
     }
 
     private Response forward(NodeId node, String path, Request request, byte[] body) {
-        return Operations.await(catalog.nodes()
-                        .send(node, new ForwardedRequest("POST", path, request.query(), request.caller(), body)))
-                .whole();
+        return Response.of(Futures.await(catalog.nodes()
+                .send(node, new ForwardedRequest("POST", path, request.query(), request.caller(), body))));
     }
 
     private Response schedule(Request request) throws Exception {
         Map<String, JsonNode> settings = new HashMap<>();
         request.json().forEachEntry((field, value) -> settings.put("BACKUP_" + field.toUpperCase(Locale.ROOT), value));
-        return changeSettings.handler().handle(request.withBody(JsonResponses.json(settings)));
+        return changeSettings.handler().handle(request.withBody(JsonBytes.of(settings)));
     }
 
     private Response upload(Request request) throws IOException, InterruptedException {
@@ -192,13 +180,12 @@ final class BackupEndpoints implements EndpointGroup {
         var unused = host.scratchProgram(); // refuses before the file is sent
         if (request.dryRun()) {
             request.body().transferTo(OutputStream.nullOutputStream()); // or the client may miss the answer
-            return Preview.allowing("The file will be stored and verified, but not restored.");
+            return Response.preview("The file will be stored and verified, but not restored.");
         }
         StoredBackup received =
                 Job.run(host, Optional.empty(), job -> backups.receive(order, database, request.body(), job));
         try {
-            Request canonical =
-                    request.withBody(JsonResponses.json(received.backup().bytes()));
+            Request canonical = request.withBody(JsonBytes.of(received.backup().bytes()));
             Optional<Response> repeated = operations.repeated(canonical, "upload", null);
             if (repeated.isPresent()) {
                 received.delete();
@@ -238,7 +225,7 @@ final class BackupEndpoints implements EndpointGroup {
                         .toList()
                 : List.of(catalog.find(id));
         if (request.dryRun()) {
-            return Preview.allowing("The backup will be deleted from all locations.");
+            return Response.preview("The backup will be deleted from all locations.");
         }
         for (StoredBackup stored : found) {
             stored.delete();
@@ -275,7 +262,7 @@ final class BackupEndpoints implements EndpointGroup {
         }
         var unused = host.scratchProgram();
         if (request.dryRun()) {
-            return Preview.allowing(
+            return Response.preview(
                     "The backup will be loaded into a scratch engine. The cluster's data does not change.");
         }
         return operations.start(

@@ -7,14 +7,12 @@ import io.shareddb.api.backup.store.S3Store;
 import io.shareddb.api.data.SqlConnections;
 import io.shareddb.api.data.SqlSession;
 import io.shareddb.api.endpoint.Caller;
-import io.shareddb.api.endpoint.Endpoint;
-import io.shareddb.api.endpoint.EndpointGroup;
 import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.Scope;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
-import io.shareddb.api.management.OperationEndpoints;
 import io.shareddb.api.monitoring.ClusterMonitor;
+import io.shareddb.api.operation.OperationRegistry;
 import io.shareddb.api.operation.RepeatedTask;
 import io.shareddb.engine.EngineAccess;
 import io.shareddb.engine.EngineException;
@@ -26,7 +24,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -43,21 +40,15 @@ public final class BackupFeature implements AutoCloseable {
     private final Timeline timeline;
     private final PastStates states;
     private final PastStateCache cache;
-    private final List<EndpointGroup> endpoints;
+    private final Backups backups;
+    private final Restores restores;
+    private final Branches branches;
+    private final BackupStarter starter;
     private final ScheduledExecutorService threads =
             Executors.newScheduledThreadPool(2, new DefaultThreadFactory("backups", true));
 
-    /**
-     * Deletes what an earlier process has left, and starts the schedule.
-     *
-     * @param changeSettings {@code PATCH /v1/settings}
-     */
-    public BackupFeature(
-            BackupHost host,
-            ClusterMonitor monitor,
-            NodeRequests nodes,
-            OperationEndpoints operations,
-            Endpoint changeSettings) {
+    /** Deletes the files that an earlier process left, and starts the schedule. */
+    public BackupFeature(BackupHost host, ClusterMonitor monitor, NodeRequests nodes, OperationRegistry operations) {
         this.host = host;
         DirectoryStore directory =
                 new DirectoryStore(monitor.own().name(), host.settings().directory());
@@ -68,12 +59,11 @@ public final class BackupFeature implements AutoCloseable {
                 monitor);
         states = new PastStates(timeline);
         cache = new PastStateCache(states);
-        Backups backups = new Backups(timeline, states);
-        Restores restores = new Restores(timeline, cache, backups);
-        Branches branches = new Branches(states, directory.name());
-        BackupEndpoints files = new BackupEndpoints(timeline, backups, operations, changeSettings);
-        endpoints = List.of(files, new RestoreEndpoints(timeline, restores, branches, operations));
-        BackupScheduler scheduler = new BackupScheduler(timeline, files);
+        backups = new Backups(timeline, states);
+        restores = new Restores(timeline, cache, backups);
+        branches = new Branches(states, directory.name());
+        starter = new BackupStarter(timeline, backups, operations);
+        BackupScheduler scheduler = new BackupScheduler(timeline, starter);
         RepeatedTask.schedule(threads, TICK, "complete a restore", restores::recover);
         RepeatedTask.schedule(threads, TICK, "run the backup schedule", () -> {
             branches.deleteExpired(Instant.now());
@@ -93,11 +83,30 @@ public final class BackupFeature implements AutoCloseable {
         }
     }
 
-    public List<EndpointGroup> endpoints() {
-        return endpoints;
+    Timeline timeline() {
+        return timeline;
     }
 
-    /** Read-only sessions on the state of a sequence number, time or backup. That has no accounts, so it is for administrators. */
+    Backups backups() {
+        return backups;
+    }
+
+    Restores restores() {
+        return restores;
+    }
+
+    Branches branches() {
+        return branches;
+    }
+
+    BackupStarter starter() {
+        return starter;
+    }
+
+    /**
+     * Read-only sessions on the state of a sequence number, time or backup. That has no accounts, so it is for
+     * administrators.
+     */
     public SqlConnections at(String when) {
         return (caller, options) -> {
             if (!caller.scope().includes(Scope.ADMIN)) {

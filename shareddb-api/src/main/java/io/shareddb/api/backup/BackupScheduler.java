@@ -3,16 +3,10 @@ package io.shareddb.api.backup;
 import io.shareddb.api.backup.store.Backup;
 import io.shareddb.api.backup.store.S3Store;
 import io.shareddb.api.backup.store.StoredBackup;
-import io.shareddb.api.endpoint.Caller;
-import io.shareddb.api.endpoint.Request;
-import io.shareddb.api.endpoint.Scope;
-import io.shareddb.api.http.JsonResponses;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -25,18 +19,17 @@ import org.jspecify.annotations.Nullable;
 final class BackupScheduler {
     private static final Duration LOOK = Duration.ofMinutes(1);
     private static final Duration RETRY = Duration.ofMinutes(30);
-    private static final Caller CALLER = new Caller("schedule", Scope.ADMIN, "127.0.0.1", null);
 
     private final Timeline timeline;
-    private final BackupEndpoints endpoints;
+    private final BackupStarter starter;
     private @Nullable BackupSchedule known;
     private Instant nextLook = Instant.MIN;
     private Instant lastMade = Instant.MIN;
     private Instant lastAttempt = Instant.MIN;
 
-    BackupScheduler(Timeline timeline, BackupEndpoints endpoints) {
+    BackupScheduler(Timeline timeline, BackupStarter starter) {
         this.timeline = timeline;
-        this.endpoints = endpoints;
+        this.starter = starter;
     }
 
     void tick(Instant now) throws IOException {
@@ -68,8 +61,7 @@ final class BackupScheduler {
         }
         if (lastMade.isBefore(due.get())
                 && (lastAttempt.isBefore(due.get()) || lastAttempt.plus(RETRY).isBefore(now))) {
-            byte[] body = JsonResponses.json(Map.of("scheduled", true, "verify", schedule.verify()));
-            endpoints.create(new Request(CALLER, Map.of(), Map.of(), new ByteArrayInputStream(body)));
+            starter.startScheduled(schedule.verify());
             lastAttempt = now;
         }
         deleteExpired(schedule, scheduled, now);

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
 import io.shareddb.api.endpoint.Place;
-import io.shareddb.api.endpoint.Preview;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
@@ -128,7 +127,7 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
         RestorePoint point = body.hasNonNull("at") ? timeline.at(body.path("at").asText()) : timeline.now();
         var unused = timeline.host().scratchProgram();
         if (request.dryRun()) {
-            return Preview.allowing("A scratch engine will be loaded with the state of " + point.label() + ".");
+            return Response.preview("A scratch engine will be loaded with the state of " + point.label() + ".");
         }
         return operations
                 .repeated(request, "branch", null)
@@ -152,7 +151,7 @@ record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches,
                     "the branch has expired or is on another node"));
         }
         if (request.dryRun()) {
-            return Preview.allowing("The branch and its data will be deleted.");
+            return Response.preview("The branch and its data will be deleted.");
         }
         branches.delete(id);
         return Response.nothing();

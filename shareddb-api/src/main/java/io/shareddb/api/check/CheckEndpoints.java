@@ -89,6 +89,9 @@ public final class CheckEndpoints implements EndpointGroup {
 
     private Response step(Request request) throws InterruptedException {
 
-        return check.participant().answer(request.body(Participant.Call.class));
+        return check.participant()
+                .answer(request.body(Participant.Call.class))
+                .map(json -> new Response.Whole(200, "application/json", json, Map.of()))
+                .orElseGet(Response::nothing);
     }
 }

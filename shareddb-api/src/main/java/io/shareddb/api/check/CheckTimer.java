@@ -1,16 +1,13 @@
 package io.shareddb.api.check;
 
-import io.shareddb.api.endpoint.Request;
-import io.shareddb.api.management.OperationEndpoints;
 import io.shareddb.api.monitoring.ClusterEvent;
 import io.shareddb.api.monitoring.ClusterMonitor;
 import io.shareddb.api.operation.Operation;
-import java.io.InputStream;
+import io.shareddb.api.operation.OperationRegistry;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -30,7 +27,7 @@ public final class CheckTimer implements AutoCloseable {
     private final SelfCheck check;
     private final Supplier<CheckSchedule> schedule;
     private final ClusterMonitor monitor;
-    private final OperationEndpoints operations;
+    private final OperationRegistry operations;
     private final Clock clock;
     private final ScheduledExecutorService threads;
 
@@ -39,7 +36,7 @@ public final class CheckTimer implements AutoCloseable {
             SelfCheck check,
             Supplier<CheckSchedule> schedule,
             ClusterMonitor monitor,
-            OperationEndpoints operations,
+            OperationRegistry operations,
             Clock clock) {
         this.check = check;
         this.schedule = schedule;
@@ -93,8 +90,10 @@ public final class CheckTimer implements AutoCloseable {
     }
 
     private void start(String title, boolean repair) {
-        Request request = new Request(Round.COORDINATOR, Map.of(), Map.of(), InputStream.nullInputStream());
-        operations.start(request, SelfCheck.KIND, title, null, progress -> check.run(repair, progress));
+        operations.start(
+                new OperationRegistry.Order(
+                        SelfCheck.KIND, title, null, Round.COORDINATOR.name(), Optional.empty(), null),
+                progress -> check.run(repair, progress));
     }
 
     /**

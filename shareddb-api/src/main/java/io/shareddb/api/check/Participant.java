@@ -1,6 +1,6 @@
 package io.shareddb.api.check;
 
-import io.shareddb.api.endpoint.Response;
+import io.shareddb.api.http.JsonBytes;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.management.ManagementService;
@@ -36,19 +36,19 @@ final class Participant implements AutoCloseable {
         this.service = service;
     }
 
-    /** Blocks for a second at most. Answers 200 with the result, or 204 while there is none. */
-    Response.Whole answer(Call call) throws InterruptedException {
+    /** Blocks for a second at most. Returns the step's result as JSON, or empty while there is none. */
+    Optional<byte[]> answer(Call call) throws InterruptedException {
         if (call.checkedSeq() > 0) {
             engine.get().ifPresent(own -> own.unchecked().checkedUpTo(call.checkedSeq()));
-            return Response.nothing();
+            return Optional.empty();
         }
         Optional<Future<Object>> running = accept(call);
         try {
             return running.isEmpty()
-                    ? Response.nothing()
-                    : Response.json(running.get().get(1, TimeUnit.SECONDS));
+                    ? Optional.empty()
+                    : Optional.of(JsonBytes.of(running.get().get(1, TimeUnit.SECONDS)));
         } catch (TimeoutException e) {
-            return Response.nothing();
+            return Optional.empty();
         } catch (ExecutionException e) {
             throw new ProblemException(Problem.conflict(FailureText.of(e)));
         }

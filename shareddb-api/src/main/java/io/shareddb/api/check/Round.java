@@ -5,9 +5,8 @@ import io.shareddb.api.endpoint.Caller;
 import io.shareddb.api.endpoint.ForwardedRequest;
 import io.shareddb.api.endpoint.ForwardedResponse;
 import io.shareddb.api.endpoint.NodeRequests;
-import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
-import io.shareddb.api.http.JsonResponses;
+import io.shareddb.api.http.JsonBytes;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.monitoring.NodeView;
@@ -138,14 +137,14 @@ final class Round implements AutoCloseable {
     }
 
     private static ForwardedRequest request(Participant.Call call) {
-        return new ForwardedRequest("POST", "/v1/check/steps", Map.of(), COORDINATOR, JsonResponses.json(call));
+        return new ForwardedRequest("POST", "/v1/check/steps", Map.of(), COORDINATOR, JsonBytes.of(call));
     }
 
     private Future<ForwardedResponse> answerHere(Participant.Call call) throws InterruptedException {
         try {
-            Response.Whole answer = own.answer(call);
-            return CompletableFuture.completedFuture(
-                    new ForwardedResponse(answer.status(), answer.mediaType(), answer.body(), Map.of()));
+            return CompletableFuture.completedFuture(own.answer(call)
+                    .map(json -> new ForwardedResponse(200, "application/json", json, Map.of()))
+                    .orElseGet(() -> new ForwardedResponse(204, "", new byte[0], Map.of())));
         } catch (ProblemException e) {
             return CompletableFuture.failedFuture(e);
         }

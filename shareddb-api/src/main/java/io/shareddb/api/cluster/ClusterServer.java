@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.api.endpoint.ForwardedRequest;
 import io.shareddb.api.endpoint.ForwardedResponse;
 import io.shareddb.api.http.CrossSiteCheck;
+import io.shareddb.api.http.Futures;
 import io.shareddb.api.http.HttpServer;
+import io.shareddb.api.http.JsonBytes;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.api.http.Operations;
 import io.shareddb.api.http.Problem;
@@ -153,7 +155,7 @@ public final class ClusterServer implements AutoCloseable {
             return service.manage(request);
         } catch (ProblemException e) {
             Problem problem = e.problem();
-            return new ForwardedResponse(problem.status(), Problem.MEDIA_TYPE, JsonResponses.json(problem), Map.of());
+            return new ForwardedResponse(problem.status(), Problem.MEDIA_TYPE, JsonBytes.of(problem), Map.of());
         }
     }
 
@@ -176,7 +178,7 @@ public final class ClusterServer implements AutoCloseable {
             // The stage also catches a refusal that the operation throws instead of returning.
             CompletionStage<Object> result = CompletableFuture.completedFuture(Operations.read(body, type))
                     .thenCompose(request -> operation.apply(request).thenApply(answer -> answer));
-            JsonResponses.sendJson(exchange, 200, Operations.await(result));
+            JsonResponses.sendJson(exchange, 200, Futures.await(result));
         };
     }
 

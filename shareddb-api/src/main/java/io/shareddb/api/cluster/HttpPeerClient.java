@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.endpoint.ForwardedRequest;
 import io.shareddb.api.endpoint.ForwardedResponse;
-import io.shareddb.api.http.JsonResponses;
+import io.shareddb.api.http.JsonBytes;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.member.Membership;
@@ -92,48 +92,48 @@ public final class HttpPeerClient
 
     @Override
     public CompletionStage<Membership> propose(PeerAddress address, Membership plan) {
-        return ask(address, "POST", "/v1/formation", JsonResponses.json(plan), ANSWER_LIMIT, Membership.class);
+        return ask(address, "POST", "/v1/formation", JsonBytes.of(plan), ANSWER_LIMIT, Membership.class);
     }
 
     @Override
     public CompletionStage<TransferResult> transfer(PeerAddress leader, TransferRequest request) {
-        return ask(leader, "POST", "/v1/transfer", JsonResponses.json(request), OPERATION_LIMIT, TransferResult.class);
+        return ask(leader, "POST", "/v1/transfer", JsonBytes.of(request), OPERATION_LIMIT, TransferResult.class);
     }
 
     @Override
     public CompletionStage<DrainRequest> drain(PeerAddress address, DrainRequest request) {
-        return ask(address, "POST", "/v1/drain", JsonResponses.json(request), ANSWER_LIMIT, DrainRequest.class);
+        return ask(address, "POST", "/v1/drain", JsonBytes.of(request), ANSWER_LIMIT, DrainRequest.class);
     }
 
     @Override
     public CompletionStage<RemoveRequest> remove(PeerAddress leader, RemoveRequest request) {
-        return ask(leader, "POST", "/v1/remove", JsonResponses.json(request), OPERATION_LIMIT, RemoveRequest.class);
+        return ask(leader, "POST", "/v1/remove", JsonBytes.of(request), OPERATION_LIMIT, RemoveRequest.class);
     }
 
     @Override
     public CompletionStage<JoinResult> join(PeerAddress address, JoinRequest request) {
-        return ask(address, "POST", "/v1/join", JsonResponses.json(request), OPERATION_LIMIT, JoinResult.class);
+        return ask(address, "POST", "/v1/join", JsonBytes.of(request), OPERATION_LIMIT, JoinResult.class);
     }
 
     @Override
     public CompletionStage<Member> announce(PeerAddress address, Member own) {
-        return ask(address, "POST", "/v1/announce", JsonResponses.json(own), ANSWER_LIMIT, Member.class);
+        return ask(address, "POST", "/v1/announce", JsonBytes.of(own), ANSWER_LIMIT, Member.class);
     }
 
     @Override
     public CompletionStage<AccountAnswer> accounts(PeerAddress address, AccountQuery query) {
-        return ask(address, "POST", "/v1/accounts", JsonResponses.json(query), ANSWER_LIMIT, AccountAnswer.class);
+        return ask(address, "POST", "/v1/accounts", JsonBytes.of(query), ANSWER_LIMIT, AccountAnswer.class);
     }
 
     @Override
     public CompletionStage<PasswordResult> password(PeerAddress leader, PasswordRequest request) {
-        return ask(leader, "POST", "/v1/password", JsonResponses.json(request), OPERATION_LIMIT, PasswordResult.class);
+        return ask(leader, "POST", "/v1/password", JsonBytes.of(request), OPERATION_LIMIT, PasswordResult.class);
     }
 
     /** Has the node at {@code address} answer a request of the management API. */
     public CompletionStage<ForwardedResponse> manage(PeerAddress address, ForwardedRequest request) {
         Duration limit = request.method().equals("GET") ? ANSWER_LIMIT : OPERATION_LIMIT;
-        return ask(address, "POST", "/v1/management", JsonResponses.json(request), limit, ForwardedResponse.class);
+        return ask(address, "POST", "/v1/management", JsonBytes.of(request), limit, ForwardedResponse.class);
     }
 
     private <T> CompletionStage<T> ask(

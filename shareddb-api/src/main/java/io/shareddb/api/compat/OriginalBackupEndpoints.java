@@ -6,7 +6,7 @@ import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
-import io.shareddb.api.http.JsonResponses;
+import io.shareddb.api.http.JsonBytes;
 import io.shareddb.cluster.member.ClusterJson;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +52,7 @@ public record OriginalBackupEndpoints(List<EndpointGroup> features) implements E
                         "/rollback",
                         "POST",
                         "/v1/restore",
-                        request -> request.withBody(JsonResponses.json(
+                        request -> request.withBody(JsonBytes.of(
                                 Map.of("toSeq", request.json().path("seqNo").asText())))));
     }
 

@@ -2,14 +2,17 @@ package io.shareddb.api.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.shareddb.api.endpoint.Caller;
 import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
+import io.shareddb.api.http.JsonBytes;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
+import io.shareddb.cluster.member.ClusterJson;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.sql.SQLException;
@@ -28,6 +31,8 @@ public final class DataEndpoints implements EndpointGroup {
             Set.of("mysql", "information_schema", "performance_schema", "sys", "shareddb");
     private static final Set<String> ROW_FIELDS = Set.of("values", "expected");
 
+    private static final int DEFAULT_PAGE_ROWS = 100;
+    private static final int MAX_PAGE_ROWS = 10_000;
     private static final int USUAL_ROWS = 1000;
 
     /** One document is complete before it is sent; longer results come line by line. */
@@ -58,9 +63,13 @@ public final class DataEndpoints implements EndpointGroup {
                         reading((session, request) ->
                                 Response.json(table(session, request).withForeignKeys(session.connection())))),
                 Endpoint.of("GET", TABLE + "/rows", Scope.READ, reading(DataEndpoints::rows)),
-                Endpoint.of("POST", TABLE + "/rows", Scope.WRITE, writing((session, request) -> new RowChanges(
-                                session, table(session, request), request.dryRun())
-                        .insert(object(request, "values")))),
+                Endpoint.of(
+                        "POST",
+                        TABLE + "/rows",
+                        Scope.WRITE,
+                        writing((session, request) ->
+                                response(new RowChanges(session, table(session, request), request.dryRun())
+                                        .insert(object(request, "values"))))),
                 Endpoint.of("PATCH", ROW, Scope.WRITE, writing(DataEndpoints::update)),
                 Endpoint.of("DELETE", ROW, Scope.WRITE, writing(DataEndpoints::delete)),
                 Endpoint.of("POST", "/v1/query", Scope.READ, this::query));
@@ -157,20 +166,24 @@ public final class DataEndpoints implements EndpointGroup {
     }
 
     private static Response rows(SqlSession session, Request request) throws SQLException, IOException {
-        RowPage page = RowPage.of(table(session, request), request);
+        RowPage page = page(table(session, request), request);
         return watched(request, session, () -> SpooledDocument.of(out -> page.write(session, out)));
     }
 
     private static Response update(SqlSession session, Request request) throws SQLException, IOException {
         JsonNode body = Values.read(request.body());
         TableStructure table = table(session, request);
-        return new RowChanges(session, table, request.dryRun())
-                .update(RowKey.of(table, request.encodedPath("row")), object(body, "values"), object(body, "expected"));
+        return response(new RowChanges(session, table, request.dryRun())
+                .update(
+                        RowKey.of(table, request.encodedPath("row"), Request::decoded),
+                        object(body, "values"),
+                        object(body, "expected")));
     }
 
     private static Response delete(SqlSession session, Request request) throws SQLException, IOException {
         TableStructure table = table(session, request);
-        return new RowChanges(session, table, request.dryRun()).delete(RowKey.of(table, request.encodedPath("row")));
+        return response(new RowChanges(session, table, request.dryRun())
+                .delete(RowKey.of(table, request.encodedPath("row"), Request::decoded)));
     }
 
     private Response query(Request request) throws IOException {
@@ -184,7 +197,7 @@ public final class DataEndpoints implements EndpointGroup {
             boolean formulas = request.flag("formulas");
             return stream(request, "text/csv; charset=utf-8", out -> new CsvResultWriter(out, formulas));
         }
-        QueryRequest query = QueryRequest.of(request, USUAL_ROWS);
+        QueryRequest query = QueryRequest.of(request.caller(), request.body(), USUAL_ROWS);
         return with(connectionsFor(query), query.options(), request, (session, same) -> {
             SpooledDocument.Content result = out -> new QueryRun(session, query)
                     .execute()
@@ -214,7 +227,7 @@ public final class DataEndpoints implements EndpointGroup {
 
     /** What goes wrong before the first row is a problem; what does later breaks the answer off. */
     private Response stream(Request request, String mediaType, Format format) throws IOException {
-        QueryRequest query = QueryRequest.of(request, 0);
+        QueryRequest query = QueryRequest.of(request.caller(), request.body(), 0);
         SqlSession session = open(connectionsFor(query), query.options(), request);
         try {
             QueryRun.Executed executed = watched(request, session, () -> new QueryRun(session, query).execute());
@@ -233,5 +246,29 @@ public final class DataEndpoints implements EndpointGroup {
             session.close();
             throw e;
         }
+    }
+
+    private static RowPage page(TableStructure table, Request request) {
+        RowOrder order = RowOrder.of(table, request.query("sort").orElse(""));
+        return new RowPage(
+                table,
+                request.query("filter").map(filter -> RowFilter.of(table, filter)),
+                order,
+                request.query("after").map(order::after),
+                request.query("offset", 0, 0, Integer.MAX_VALUE),
+                request.query("limit", DEFAULT_PAGE_ROWS, 1, MAX_PAGE_ROWS),
+                request.query("maxValueBytes", 0, 0, Integer.MAX_VALUE));
+    }
+
+    private static Response response(RowChanges.Result result) {
+        if (result instanceof RowChanges.DryRun dryRun) {
+            return Response.preview(dryRun.effect());
+        }
+        if (result instanceof RowChanges.Conflict conflict) {
+            ObjectNode body = ClusterJson.mapper().valueToTree(conflict.problem());
+            body.set("current", conflict.current());
+            return new Response.Whole(conflict.problem().status(), Problem.MEDIA_TYPE, JsonBytes.of(body), Map.of());
+        }
+        return Response.json(result instanceof RowChanges.Inserted ? 201 : 200, result);
     }
 }

@@ -1,10 +1,11 @@
 package io.shareddb.api.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.endpoint.Request;
+import io.shareddb.api.endpoint.Caller;
 import io.shareddb.api.endpoint.Scope;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.Set;
 
@@ -26,8 +27,8 @@ record QueryRequest(NamedParameters statement, SqlConnections.Options options, i
      *
      * @param usualLimit if the request names none
      */
-    static QueryRequest of(Request request, int usualLimit) {
-        JsonNode body = Values.read(request.body());
+    static QueryRequest of(Caller caller, InputStream json, int usualLimit) {
+        JsonNode body = Values.read(json);
         body.fieldNames()
                 .forEachRemaining(name -> check(FIELDS.contains(name), name + " (expected: one of " + FIELDS + ")"));
         String sql = text(body, "sql");
@@ -38,8 +39,8 @@ record QueryRequest(NamedParameters statement, SqlConnections.Options options, i
                 CONSISTENCIES.contains(consistency),
                 "consistency: " + consistency + " (expected: eventual, session, node or strong)");
         boolean write = body.path("write").asBoolean(false);
-        if (write && !request.caller().scope().includes(Scope.WRITE)) {
-            throw new ProblemException(Problem.forbidden(request.caller().name() + " has read-only access"));
+        if (write && !caller.scope().includes(Scope.WRITE)) {
+            throw new ProblemException(Problem.forbidden(caller.name() + " has read-only access"));
         }
         String atSeq = text(body, "atSeq");
         check(!write || atSeq.isEmpty(), "a point-in-time query cannot write (expected: either write or atSeq)");

@@ -2,9 +2,6 @@ package io.shareddb.api.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.shareddb.api.endpoint.Preview;
-import io.shareddb.api.endpoint.Response;
-import io.shareddb.api.http.JsonResponses;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.cluster.member.ClusterJson;
@@ -16,7 +13,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -46,10 +42,19 @@ final class RowChanges {
      *
      * @param id the value that the engine gave to the {@code AUTO_INCREMENT} column; null if there was none to give
      */
-    record Inserted(String seq, @Nullable String id) {}
+    record Inserted(String seq, @Nullable String id) implements Result {}
 
     /** What was changed. */
-    record Changed(String seq) {}
+    record Changed(String seq) implements Result {}
+
+    /** A dry run that found no obstacle. {@code effect} is a sentence. */
+    record DryRun(String effect) implements Result {}
+
+    /** A change that was not applied, because the row has the {@code current} values instead of the expected ones. */
+    record Conflict(Problem problem, ObjectNode current) implements Result {}
+
+    /** The outcome of a change. */
+    sealed interface Result {}
 
     private List<TableStructure.Field> columns(JsonNode values) {
         List<TableStructure.Field> columns = new ArrayList<>();
@@ -66,7 +71,7 @@ final class RowChanges {
         return index;
     }
 
-    Response insert(JsonNode values) throws SQLException {
+    Result insert(JsonNode values) throws SQLException {
         List<TableStructure.Field> columns = columns(values);
         if (dryRun) {
             return preview("inserted");
@@ -86,11 +91,11 @@ final class RowChanges {
                 }
             }
         }
-        return Response.json(201, new Inserted(session.origin().seq(), id));
+        return new Inserted(session.origin().seq(), id);
     }
 
-    private Response preview(String effect) {
-        return Preview.allowing(
+    private Result preview(String effect) {
+        return new DryRun(
                 "One row of " + table.sqlName() + " will be " + effect + ", if privileges and constraints allow it.");
     }
 
@@ -100,7 +105,7 @@ final class RowChanges {
      * @param expected values that it must still have; an empty object for none
      * @return a conflict with the present values if it has others
      */
-    Response update(RowKey key, JsonNode values, JsonNode expected) throws SQLException, IOException {
+    Result update(RowKey key, JsonNode values, JsonNode expected) throws SQLException, IOException {
         List<TableStructure.Field> columns = columns(values);
         if (columns.isEmpty()) {
             throw new ProblemException(Problem.badRequest("values: empty (expected: {\"column\": value})"));
@@ -117,7 +122,7 @@ final class RowChanges {
     }
 
     /** Removes a row. */
-    Response delete(RowKey key) throws SQLException, IOException {
+    Result delete(RowKey key) throws SQLException, IOException {
         return change("deleted", key, ClusterJson.mapper().createObjectNode(), connection -> {
             try (PreparedStatement statement =
                     connection.prepareStatement("DELETE FROM " + table.sqlName() + " WHERE " + key.condition())) {
@@ -132,7 +137,7 @@ final class RowChanges {
     }
 
     /** The row stays locked between the look and the change. */
-    private Response change(String effect, RowKey key, JsonNode expected, Change change)
+    private Result change(String effect, RowKey key, JsonNode expected, Change change)
             throws SQLException, IOException {
         Connection connection = session.connection();
         connection.setAutoCommit(false);
@@ -154,7 +159,7 @@ final class RowChanges {
         }
         change.execute(connection);
         connection.commit();
-        return Response.json(new Changed(session.origin().seq()));
+        return new Changed(session.origin().seq());
     }
 
     private ObjectNode lock(RowKey key, List<TableStructure.Field> columns) throws SQLException, IOException {
@@ -203,15 +208,13 @@ final class RowChanges {
                         && current.decimalValue().compareTo(expected.decimalValue()) == 0);
     }
 
-    private static Response conflict(List<String> columns, ObjectNode current) {
+    private static Result conflict(List<String> columns, ObjectNode current) {
         Problem problem = new Problem(
                 409,
                 "row-changed",
                 "Another client has changed this row",
                 String.join(", ", columns) + (columns.size() == 1 ? " has" : " have") + " a different value now",
                 "Review the row's values in \"current\", then retry.");
-        ObjectNode body = ClusterJson.mapper().valueToTree(problem);
-        body.set("current", current);
-        return new Response.Whole(409, Problem.MEDIA_TYPE, JsonResponses.json(body), Map.of());
+        return new Conflict(problem, current);
     }
 }

@@ -1,6 +1,5 @@
 package io.shareddb.api.data;
 
-import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import java.math.BigDecimal;
@@ -11,6 +10,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -35,7 +35,7 @@ record RowKey(List<TableStructure.Field> columns, List<String> values) {
      *
      * @throws ProblemException if the table has no key, or another number of columns in it
      */
-    static RowKey of(TableStructure table, String encoded) {
+    static RowKey of(TableStructure table, String encoded, UnaryOperator<String> decoder) {
         String readOnly = table.readOnly();
         if (readOnly != null) {
             throw new ProblemException(
@@ -48,7 +48,7 @@ record RowKey(List<TableStructure.Field> columns, List<String> values) {
             throw new ProblemException(Problem.badRequest(
                     "row: " + encoded + " (expected: values of " + String.join(",", table.key()) + ")"));
         }
-        return new RowKey(columns, parts.stream().map(Request::decoded).toList());
+        return new RowKey(columns, parts.stream().map(decoder).toList());
     }
 
     /** A condition with a place for each value. */

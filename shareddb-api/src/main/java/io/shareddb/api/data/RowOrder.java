@@ -3,7 +3,7 @@ package io.shareddb.api.data;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.shareddb.api.http.JsonResponses;
+import io.shareddb.api.http.JsonBytes;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.cluster.member.ClusterJson;
@@ -116,7 +116,7 @@ record RowOrder(TableStructure table, List<TableStructure.Field> columns, boolea
             }
             values.add(text);
         }
-        return Optional.of(Base64.getUrlEncoder().withoutPadding().encodeToString(JsonResponses.json(values)));
+        return Optional.of(Base64.getUrlEncoder().withoutPadding().encodeToString(JsonBytes.of(values)));
     }
 
     /**

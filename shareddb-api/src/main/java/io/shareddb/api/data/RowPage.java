@@ -1,7 +1,6 @@
 package io.shareddb.api.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.shareddb.api.endpoint.Request;
 import io.shareddb.cluster.member.ClusterJson;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -32,8 +31,6 @@ record RowPage(
         int offset,
         int limit,
         int maxValueBytes) {
-    private static final int USUAL_LIMIT = 100;
-    private static final int MAX_LIMIT = 10_000;
 
     /** Rows of long values end a page earlier. */
     private static final int MAX_BYTES = 8 << 20;
@@ -43,18 +40,6 @@ record RowPage(
 
     /** Tables of about so many rows are counted; of larger ones the engine's estimate is told. */
     private static final int COUNTED_ROWS = 10_000;
-
-    static RowPage of(TableStructure table, Request request) {
-        RowOrder order = RowOrder.of(table, request.query("sort").orElse(""));
-        return new RowPage(
-                table,
-                request.query("filter").map(filter -> RowFilter.of(table, filter)),
-                order,
-                request.query("after").map(order::after),
-                request.query("offset", 0, 0, Integer.MAX_VALUE),
-                request.query("limit", USUAL_LIMIT, 1, MAX_LIMIT),
-                request.query("maxValueBytes", 0, 0, Integer.MAX_VALUE));
-    }
 
     private String sql(String what) {
         List<String> conditions = new ArrayList<>();

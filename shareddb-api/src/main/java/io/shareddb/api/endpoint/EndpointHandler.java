@@ -4,7 +4,7 @@ import io.shareddb.api.endpoint.EndpointTable.Match;
 import io.shareddb.api.http.AnonymousConnections;
 import io.shareddb.api.http.ClientWatch;
 import io.shareddb.api.http.ErrorHandler;
-import io.shareddb.api.http.Operations;
+import io.shareddb.api.http.Futures;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.cluster.member.ClusterJson;
@@ -241,11 +241,9 @@ public final class EndpointHandler implements HttpHandler {
 
     private Response forward(
             NodeId node, HttpServerExchange exchange, Map<String, String> query, Caller caller, byte[] body) {
-        return Operations.await(nodes.send(
-                        node,
-                        new ForwardedRequest(
-                                exchange.getRequestMethod().toString(), path(exchange), query, caller, body)))
-                .whole();
+        return Response.of(Futures.await(nodes.send(
+                node,
+                new ForwardedRequest(exchange.getRequestMethod().toString(), path(exchange), query, caller, body))));
     }
 
     /**

@@ -13,6 +13,9 @@ import java.util.Map;
  */
 @SuppressWarnings("ArrayRecordComponent") // nobody compares or keeps it
 public record ForwardedRequest(String method, String path, Map<String, String> query, Caller caller, byte[] body) {
+    /** The query parameter that carries the {@code Range} header. */
+    public static final String RANGE = "Range";
+
     public ForwardedRequest {
         query = Map.copyOf(query);
     }

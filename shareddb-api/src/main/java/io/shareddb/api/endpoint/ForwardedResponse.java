@@ -23,9 +23,4 @@ public record ForwardedResponse(int status, String mediaType, byte[] body, Map<S
     public JsonNode json() throws IOException {
         return ClusterJson.mapper().readTree(body);
     }
-
-    /** As a handler returns it. */
-    public Response.Whole whole() {
-        return new Response.Whole(status, mediaType, body, headers);
-    }
 }

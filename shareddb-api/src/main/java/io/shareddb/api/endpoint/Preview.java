@@ -20,11 +20,6 @@ public record Preview(boolean allowed, List<Check> checks) {
      */
     public record Check(String level, String text) {}
 
-    /** The answer for a change that nothing stands against; {@code effect} is a sentence. */
-    public static Response allowing(String effect) {
-        return Response.json(new Builder().ok(effect).build());
-    }
-
     /** Ends the request if something stands against the change. */
     public void require() {
         if (!allowed) {

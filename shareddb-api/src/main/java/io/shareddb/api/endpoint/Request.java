@@ -1,7 +1,7 @@
 package io.shareddb.api.endpoint;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.http.JsonResponses;
+import io.shareddb.api.http.JsonBytes;
 import io.shareddb.api.http.Operations;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
@@ -53,7 +53,7 @@ public record Request(
     public static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
     /** Name of the header, which reaches handlers of {@code GET} as a parameter. */
-    public static final String RANGE = "Range";
+    public static final String RANGE = ForwardedRequest.RANGE;
 
     /** Name of the header that resumes server-sent events; it reaches handlers as a parameter of that name. */
     public static final String LAST_EVENT_ID = "Last-Event-ID";
@@ -126,8 +126,8 @@ public record Request(
     }
 
     /**
-     * The header {@code Idempotency-Key}, which reaches handlers as a parameter of that name: what was asked for with it
-     * must not happen again.
+     * The header {@code Idempotency-Key}, which reaches handlers as a parameter of that name: what was asked for with
+     * it must not happen again.
      */
     public Optional<String> idempotencyKey() {
         return query(IDEMPOTENCY_KEY);
@@ -166,8 +166,7 @@ public record Request(
     public String fingerprint() {
         byte[] content = body instanceof BufferedBody buffered ? buffered.content() : new byte[0];
         return HexFormat.of()
-                .formatHex(Digests.sha256(
-                        JsonResponses.json(List.of(new TreeMap<>(path), new TreeMap<>(query), content))));
+                .formatHex(Digests.sha256(JsonBytes.of(List.of(new TreeMap<>(path), new TreeMap<>(query), content))));
     }
 
     private static final class BufferedBody extends ByteArrayInputStream {

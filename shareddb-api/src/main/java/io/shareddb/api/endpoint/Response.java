@@ -1,6 +1,6 @@
 package io.shareddb.api.endpoint;
 
-import io.shareddb.api.http.JsonResponses;
+import io.shareddb.api.http.JsonBytes;
 import io.undertow.server.HttpHandler;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -45,7 +45,17 @@ public sealed interface Response {
     }
 
     static Whole json(int status, Object value) {
-        return new Whole(status, "application/json", JsonResponses.json(value), Map.of());
+        return new Whole(status, "application/json", JsonBytes.of(value), Map.of());
+    }
+
+    /** Returns the response that another node sent. */
+    static Whole of(ForwardedResponse forwarded) {
+        return new Whole(forwarded.status(), forwarded.mediaType(), forwarded.body(), forwarded.headers());
+    }
+
+    /** Returns the result of a dry run that found no obstacle. {@code effect} is a sentence. */
+    static Whole preview(String effect) {
+        return json(new Preview.Builder().ok(effect).build());
     }
 
     /** 204. */

@@ -6,7 +6,7 @@ import io.shareddb.api.endpoint.Place;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
-import io.shareddb.api.http.Operations;
+import io.shareddb.api.http.Futures;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.engine.mysql.outcome.CommitOutcome;
@@ -44,7 +44,7 @@ public final class OutcomeEndpoints implements EndpointGroup {
         TransactionToken token = TransactionToken.parse(request.path("token"))
                 .orElseThrow(() -> new ProblemException(
                         Problem.badRequest("invalid commit token (expected: a value of @@shareddb_transaction)")));
-        CommitOutcome outcome = Operations.await(
+        CommitOutcome outcome = Futures.await(
                 outcomes.get().orElseThrow(HistoryEndpoints::noMember).resolve(token));
         return Response.json(new OutcomeView(
                 outcome.state().label(), outcome.seq() == 0 ? null : String.valueOf(outcome.seq()), outcome.reason()));

@@ -1,7 +1,5 @@
 package io.shareddb.api.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import io.shareddb.cluster.member.ClusterJson;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
 import java.nio.ByteBuffer;
@@ -10,18 +8,9 @@ import java.nio.ByteBuffer;
 public final class JsonResponses {
     private JsonResponses() {}
 
-    /** {@code body} as JSON. */
-    public static byte[] json(Object body) {
-        try {
-            return ClusterJson.mapper().writeValueAsBytes(body);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("cannot write " + body.getClass().getSimpleName() + " as JSON", e);
-        }
-    }
-
     /** Ends {@code exchange} with {@code body} as JSON. */
     public static void sendJson(HttpServerExchange exchange, int status, Object body) {
-        send(exchange, status, "application/json", json(body));
+        send(exchange, status, "application/json", JsonBytes.of(body));
     }
 
     /** Ends {@code exchange} with a problem. */
@@ -29,7 +18,7 @@ public final class JsonResponses {
         if (ProblemPage.isWanted(exchange)) {
             send(exchange, problem.status(), ProblemPage.MEDIA_TYPE, ProblemPage.of(problem));
         } else {
-            send(exchange, problem.status(), Problem.MEDIA_TYPE, json(problem));
+            send(exchange, problem.status(), Problem.MEDIA_TYPE, JsonBytes.of(problem));
         }
     }
 

@@ -137,7 +137,7 @@ public final class ClusterEndpoints implements EndpointGroup {
     private Response resume(Request request) throws Exception {
         NodeView node = node(request);
         if (request.dryRun()) {
-            return Preview.allowing(node.id() + " will accept clients again and can become the leader.");
+            return Response.preview(node.id() + " will accept clients again and can become the leader.");
         }
         changes.resume(node);
         return Response.json(node(request));

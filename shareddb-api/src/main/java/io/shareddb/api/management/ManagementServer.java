@@ -15,6 +15,7 @@ import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
 import io.shareddb.api.http.CrossSiteCheck;
 import io.shareddb.api.http.HttpServer;
+import io.shareddb.api.http.JsonBytes;
 import io.shareddb.api.http.JsonResponses;
 import io.shareddb.api.http.ProblemException;
 import io.shareddb.api.http.ProblemPage;
@@ -93,7 +94,7 @@ public final class ManagementServer implements AutoCloseable {
         this.service = service;
         this.timings = timings;
         ObjectNode openApi = OpenApiDocument.of(groups);
-        byte[] document = JsonResponses.json(openApi);
+        byte[] document = JsonBytes.of(openApi);
         List<Endpoint> all = Stream.concat(
                         Stream.of(
                                 Endpoint.of(

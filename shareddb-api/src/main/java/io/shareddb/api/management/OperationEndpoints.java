@@ -119,7 +119,7 @@ public final class OperationEndpoints implements EndpointGroup {
             for (CompletableFuture<ForwardedResponse> answer : answers) {
                 Optional<ForwardedResponse> said = await(answer);
                 if (said.isPresent() && said.get().status() != 404) {
-                    return said.get().whole();
+                    return Response.of(said.get());
                 }
             }
             Optional<Operation> heard = monitor.operations().stream()

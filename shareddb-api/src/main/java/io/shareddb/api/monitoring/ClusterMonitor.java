@@ -5,7 +5,6 @@ import io.shareddb.api.endpoint.ForwardedRequest;
 import io.shareddb.api.endpoint.ForwardedResponse;
 import io.shareddb.api.endpoint.NodeRequests;
 import io.shareddb.api.endpoint.Scope;
-import io.shareddb.api.monitoring.EventStream.Message;
 import io.shareddb.api.monitoring.NodeView.Heard;
 import io.shareddb.api.operation.Operation;
 import io.shareddb.api.operation.OperationRegistry;
@@ -15,7 +14,6 @@ import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.log.NodeId;
-import io.undertow.server.HttpHandler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -30,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -63,7 +62,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private final EventDetector detector;
     private final LeadershipWatch leadership;
     private final MetricsHistory history = new MetricsHistory();
-    private final EventStream stream;
+    private final CopyOnWriteArrayList<Consumer<StreamMessage>> subscribers = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService thread;
     private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
     private final Set<NodeId> asked = ConcurrentHashMap.newKeySet();
@@ -120,14 +119,14 @@ public final class ClusterMonitor implements AutoCloseable {
         this.events = new EventLog(eventFile, clock, nodes.own().value());
         this.detector = new EventDetector(events, clock);
         this.leadership = new LeadershipWatch(state, clock);
-        this.stream = new EventStream(this::begin);
+
         this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread named = new Thread(task, state.member().name() + "-monitor");
             named.setDaemon(true);
             return named;
         });
-        events.addListener(event -> stream.publish(Message.of("event", event, event.id(), false)));
-        operations.addListener(operation -> stream.publish(Message.of("operation", operation, null, false)));
+        events.addListener(event -> publish(StreamMessage.of("event", event, event.id(), false)));
+        operations.addListener(operation -> publish(StreamMessage.of("operation", operation, null, false)));
     }
 
     public void start() {
@@ -165,8 +164,8 @@ public final class ClusterMonitor implements AutoCloseable {
                 }
             });
             detector.look(now, leadership.last(), notes, operations(), NodeNames.of(state));
-            if (!stream.silent()) {
-                stream.publish(status(now));
+            if (!subscribers.isEmpty()) {
+                publish(status(now));
             }
         } catch (RuntimeException e) {
             if (!thread.isShutdown()) { // A poll can fail while the node closes its parts.
@@ -281,7 +280,7 @@ public final class ClusterMonitor implements AutoCloseable {
             peers.put(node, new Peer(report, Math.round(millis * 10) / 10.0, last, System.nanoTime()));
             report.operations().stream()
                     .filter(operation -> !known.contains(operation))
-                    .forEach(operation -> stream.publish(Message.of("operation", operation, null, false)));
+                    .forEach(operation -> publish(StreamMessage.of("operation", operation, null, false)));
         } catch (IOException | RuntimeException e) {
             log.debug("{} sent a report that this version cannot parse: {}", node, e.toString());
         }
@@ -389,9 +388,29 @@ public final class ClusterMonitor implements AutoCloseable {
         return events.newest(limit, event -> kind.isEmpty() || kind.get().equals(event.kind()));
     }
 
-    /** Serves the stream of events. */
-    public HttpHandler stream() {
-        return stream;
+    /**
+     * Sends the current state to {@code subscriber}, and then every change. The subscriber must not block.
+     *
+     * @param lastEventId the events after this one are replayed first; null for no replay
+     */
+    void subscribe(@Nullable String lastEventId, Consumer<StreamMessage> subscriber) {
+        // Registering inside the replay ensures that no event is published between the two.
+        begin(lastEventId, message -> {
+            subscriber.accept(message);
+            subscribers.addIfAbsent(subscriber);
+        });
+    }
+
+    void unsubscribe(Consumer<StreamMessage> subscriber) {
+        subscribers.remove(subscriber);
+    }
+
+    int subscriberCount() {
+        return subscribers.size();
+    }
+
+    private void publish(StreamMessage message) {
+        subscribers.forEach(subscriber -> subscriber.accept(message));
     }
 
     MetricsHistory history() {
@@ -402,20 +421,20 @@ public final class ClusterMonitor implements AutoCloseable {
         return clock;
     }
 
-    private void begin(@Nullable String lastEventId, Consumer<Message> client) {
+    private void begin(@Nullable String lastEventId, Consumer<StreamMessage> client) {
         events.read(lastEventId == null ? "" : lastEventId, missed -> {
             client.accept(status(view()));
             operations().stream()
                     .filter(Operation::running)
-                    .forEach(operation -> client.accept(Message.of("operation", operation, null, false)));
+                    .forEach(operation -> client.accept(StreamMessage.of("operation", operation, null, false)));
             if (lastEventId != null) {
-                missed.forEach(event -> client.accept(Message.of("event", event, event.id(), false)));
+                missed.forEach(event -> client.accept(StreamMessage.of("event", event, event.id(), false)));
             }
         });
     }
 
-    private Message status(ClusterView now) {
-        return Message.of("status", new Status(clock.instant().toString(), now, rates), null, true);
+    private StreamMessage status(ClusterView now) {
+        return StreamMessage.of("status", new Status(clock.instant().toString(), now, rates), null, true);
     }
 
     @Override

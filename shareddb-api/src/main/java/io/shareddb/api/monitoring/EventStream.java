@@ -1,6 +1,5 @@
 package io.shareddb.api.monitoring;
 
-import io.shareddb.api.http.JsonResponses;
 import io.shareddb.api.http.Problem;
 import io.shareddb.api.http.ProblemException;
 import io.undertow.server.HttpHandler;
@@ -8,8 +7,6 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.server.handlers.sse.ServerSentEventConnection;
 import io.undertow.server.handlers.sse.ServerSentEventHandler;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,55 +25,28 @@ final class EventStream implements HttpHandler {
     private static final long SILENCE_NANOS = 30_000_000_000L;
     private static final long RETRY_MILLIS = 1000;
 
-    private final CopyOnWriteArrayList<Client> clients = new CopyOnWriteArrayList<>();
+    private final ClusterMonitor monitor;
     private final ServerSentEventHandler connections;
 
-    /** What a new client gets first: it tells the messages to it, and has nothing new published meanwhile. */
-    interface Beginning {
-        void tell(@Nullable String lastEventId, Consumer<Message> client);
-    }
-
-    /**
-     * One message.
-     *
-     * @param id resumes the stream after it; null for what is not told again
-     * @param replaced whether a later one of the same name says the same and more
-     */
-    record Message(String name, String data, @Nullable String id, boolean replaced) {
-        static Message of(String name, Object data, @Nullable String id, boolean replaced) {
-            return new Message(name, new String(JsonResponses.json(data), StandardCharsets.UTF_8), id, replaced);
-        }
-    }
-
-    EventStream(Beginning beginning) {
+    EventStream(ClusterMonitor monitor) {
+        this.monitor = monitor;
         this.connections = new ServerSentEventHandler((connection, lastEventId) -> {
-            Client client = new Client(connection);
-            connection.addCloseTask(closed -> clients.remove(client));
+            Consumer<StreamMessage> client = new Client(connection)::send;
+            connection.addCloseTask(closed -> monitor.unsubscribe(client));
             connection.sendRetry(RETRY_MILLIS);
-            beginning.tell(lastEventId, message -> {
-                client.send(message);
-                clients.addIfAbsent(client);
-            });
+            monitor.subscribe(lastEventId, client);
             if (!connection.isOpen()) {
-                clients.remove(client);
+                monitor.unsubscribe(client);
             }
         });
     }
 
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
-        if (clients.size() >= MAX_CLIENTS) {
+        if (monitor.subscriberCount() >= MAX_CLIENTS) {
             throw new ProblemException(Problem.busy(MAX_CLIENTS + " clients are already reading the event stream"));
         }
         connections.handleRequest(exchange);
-    }
-
-    boolean silent() {
-        return clients.isEmpty();
-    }
-
-    void publish(Message message) {
-        clients.forEach(client -> client.send(message));
     }
 
     private static final class Client implements ServerSentEventConnection.EventCallback {
@@ -88,7 +58,7 @@ final class EventStream implements HttpHandler {
             this.connection = connection;
         }
 
-        void send(Message message) {
+        void send(StreamMessage message) {
             synchronized (this) {
                 long now = System.nanoTime();
                 if (waiting == 0) {

@@ -40,10 +40,12 @@ public final class MonitoringEndpoints implements EndpointGroup {
 
     private final ClusterMonitor monitor;
     private final NodeRequests nodes;
+    private final EventStream stream;
 
     public MonitoringEndpoints(ClusterMonitor monitor, NodeRequests nodes) {
         this.monitor = monitor;
         this.nodes = nodes;
+        this.stream = new EventStream(monitor);
     }
 
     /** A moment that explains a chart. */
@@ -76,7 +78,7 @@ public final class MonitoringEndpoints implements EndpointGroup {
         int limit = request.query("limit", DEFAULT_EVENTS, 1, MAX_EVENTS);
         Optional<String> kind = request.query("kind");
         return request.accept().contains("text/event-stream")
-                ? new Response.Detached(monitor.stream())
+                ? new Response.Detached(stream)
                 : Response.json(Map.of("items", monitor.events(limit, kind)));
     }
 

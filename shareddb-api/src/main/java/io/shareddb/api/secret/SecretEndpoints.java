@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.endpoint.Caller;
 import io.shareddb.api.endpoint.Endpoint;
 import io.shareddb.api.endpoint.EndpointGroup;
-import io.shareddb.api.endpoint.Preview;
 import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Response;
 import io.shareddb.api.endpoint.Scope;
@@ -90,7 +89,7 @@ public final class SecretEndpoints implements EndpointGroup {
                     Problem.badRequest("value (expected: a string of at most " + MAX_CHARACTERS + " characters)"));
         }
         if (request.dryRun()) {
-            return Preview.allowing(
+            return Response.preview(
                     "The secret " + name + (exists(name) ? " will get a new version." : " will be created."));
         }
         int version = secrets.put(name, value.textValue(), request.caller().name());
@@ -104,7 +103,7 @@ public final class SecretEndpoints implements EndpointGroup {
             throw missing(name);
         }
         return request.dryRun()
-                ? Preview.allowing("All versions of the secret " + name + " will be deleted.")
+                ? Response.preview("All versions of the secret " + name + " will be deleted.")
                 : Response.nothing();
     }
 

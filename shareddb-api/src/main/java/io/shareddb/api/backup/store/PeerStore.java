@@ -4,7 +4,6 @@ import io.shareddb.api.endpoint.Caller;
 import io.shareddb.api.endpoint.ForwardedRequest;
 import io.shareddb.api.endpoint.ForwardedResponse;
 import io.shareddb.api.endpoint.NodeRequests;
-import io.shareddb.api.endpoint.Request;
 import io.shareddb.api.endpoint.Scope;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.log.NodeId;
@@ -32,7 +31,10 @@ public record PeerStore(String name, NodeId node, NodeRequests nodes) implements
 
     @Override
     public byte[] read(Backup backup, long offset) throws IOException {
-        return ask("GET", "/" + backup.id() + "/file", Map.of(HERE, "true", Request.RANGE, "bytes=" + offset + "-"));
+        return ask(
+                "GET",
+                "/" + backup.id() + "/file",
+                Map.of(HERE, "true", ForwardedRequest.RANGE, "bytes=" + offset + "-"));
     }
 
     @Override
