@@ -1,6 +1,6 @@
 package io.shareddb.launcher;
 
-import io.shareddb.api.cluster.HttpPeerClient;
+import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeStatus;
 import io.shareddb.cluster.peer.PeerException;

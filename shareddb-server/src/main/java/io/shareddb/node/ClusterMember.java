@@ -1,8 +1,8 @@
 package io.shareddb.node;
 
-import io.shareddb.api.check.CheckedEngine;
-import io.shareddb.api.check.UncheckedDefinitions;
-import io.shareddb.api.cluster.HttpPeerClient;
+import io.shareddb.api.admin.check.CheckedEngine;
+import io.shareddb.api.admin.check.UncheckedDefinitions;
+import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.discovery.Discovery;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;

@@ -1,10 +1,10 @@
 package io.shareddb.node;
 
-import io.shareddb.api.activity.SessionEndpoints;
-import io.shareddb.api.activity.StatementEndpoints;
-import io.shareddb.api.endpoint.NodeRequests;
-import io.shareddb.api.management.ManagementService;
-import io.shareddb.api.management.TimingsSource;
+import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.http.server.TimingsSource;
+import io.shareddb.api.v1.activity.SessionEndpoints;
+import io.shareddb.api.v1.activity.StatementEndpoints;
 import io.shareddb.log.NodeId;
 import io.shareddb.node.admin.AccountRights;
 import io.shareddb.node.admin.ClientSessions;

@@ -1,12 +1,12 @@
 package io.shareddb.node;
 
-import io.shareddb.api.backup.BackupHost;
-import io.shareddb.api.backup.BackupSettings;
-import io.shareddb.api.data.SqlConnections;
-import io.shareddb.api.data.SqlSession;
-import io.shareddb.api.endpoint.Caller;
-import io.shareddb.api.http.Problem;
-import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.backup.BackupHost;
+import io.shareddb.api.admin.backup.BackupSettings;
+import io.shareddb.api.admin.query.SqlConnections;
+import io.shareddb.api.admin.query.SqlSession;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.EngineKind;
 import io.shareddb.engine.EngineProcess;

@@ -1,6 +1,6 @@
 package io.shareddb.node;
 
-import io.shareddb.api.access.Sealer;
+import io.shareddb.api.admin.access.Sealer;
 import io.shareddb.cluster.member.ClusterSecret;
 import io.shareddb.cluster.member.ClusterSecret.Purpose;
 import io.shareddb.log.tls.NodeTls;

@@ -1,6 +1,6 @@
 package io.shareddb.node;
 
-import io.shareddb.api.monitoring.NodeCounters;
+import io.shareddb.api.admin.monitor.NodeCounters;
 import io.shareddb.engine.mysql.capture.CommitTimings;
 import io.shareddb.proxy.config.ProxyMetrics.Counters;
 import io.shareddb.proxy.mysql.MySqlProxy;

@@ -1,6 +1,6 @@
 package io.shareddb.node;
 
-import io.shareddb.api.audit.AuditWriter;
+import io.shareddb.api.admin.audit.AuditWriter;
 import io.shareddb.cluster.peer.Failures;
 import io.shareddb.cluster.peer.PasswordRequest;
 import io.shareddb.cluster.peer.PasswordResult;

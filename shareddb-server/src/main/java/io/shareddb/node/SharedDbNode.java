@@ -1,12 +1,12 @@
 package io.shareddb.node;
 
-import io.shareddb.api.cluster.ClusterServer;
-import io.shareddb.api.cluster.ClusterService;
-import io.shareddb.api.cluster.HttpPeerClient;
-import io.shareddb.api.endpoint.ForwardedRequest;
-import io.shareddb.api.endpoint.ForwardedResponse;
+import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.http.HttpBindException;
-import io.shareddb.api.management.ManagementService;
+import io.shareddb.api.peer.ClusterServer;
+import io.shareddb.api.peer.ClusterService;
+import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.bootstrap.Formation;
 import io.shareddb.cluster.bootstrap.FormationConfig;
 import io.shareddb.cluster.discovery.Discovery;

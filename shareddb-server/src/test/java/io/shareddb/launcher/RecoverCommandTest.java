@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.ContextInitializer;
-import io.shareddb.api.cluster.ClusterServer;
-import io.shareddb.api.cluster.ClusterService;
-import io.shareddb.api.endpoint.ForwardedRequest;
-import io.shareddb.api.endpoint.ForwardedResponse;
-import io.shareddb.api.http.Problem;
-import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.peer.ClusterServer;
+import io.shareddb.api.peer.ClusterService;
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.cluster.member.LocalNode;
 import io.shareddb.cluster.member.Member;

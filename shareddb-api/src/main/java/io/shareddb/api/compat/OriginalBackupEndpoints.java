@@ -2,11 +2,11 @@ package io.shareddb.api.compat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.shareddb.api.endpoint.Endpoint;
-import io.shareddb.api.endpoint.EndpointGroup;
-import io.shareddb.api.endpoint.Request;
-import io.shareddb.api.endpoint.Response;
-import io.shareddb.api.http.JsonBytes;
+import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.cluster.member.ClusterJson;
 import java.io.IOException;
 import java.io.InputStream;

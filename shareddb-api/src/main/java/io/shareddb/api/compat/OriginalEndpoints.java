@@ -1,13 +1,13 @@
 package io.shareddb.api.compat;
 
-import io.shareddb.api.endpoint.Endpoint;
-import io.shareddb.api.endpoint.EndpointGroup;
-import io.shareddb.api.endpoint.Request;
-import io.shareddb.api.endpoint.Response;
-import io.shareddb.api.endpoint.Scope;
-import io.shareddb.api.http.Problem;
-import io.shareddb.api.http.ProblemException;
-import io.shareddb.api.management.ManagementService;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.NodeState;

@@ -1,5 +1,7 @@
 package io.shareddb.api.http;
 
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
 import io.shareddb.cluster.member.ClusterJson;
 import java.io.IOException;
 

@@ -1,4 +1,4 @@
-/** What both HTTP servers share: problem details, JSON answers, the server itself. */
+/** The base of both HTTP servers: listeners, TLS detection, routing and error responses. */
 @NullMarked
 package io.shareddb.api.http;
 

@@ -1,7 +1,7 @@
 package io.shareddb.launcher.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.audit.AuditChain;
+import io.shareddb.api.admin.audit.AuditChain;
 import io.shareddb.launcher.client.ApiRequest;
 import io.shareddb.launcher.client.ManagementClient;
 import io.shareddb.launcher.terminal.Column;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.shareddb.api.access.LocalClient;
+import io.shareddb.api.admin.access.LocalClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;

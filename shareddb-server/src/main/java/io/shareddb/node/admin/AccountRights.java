@@ -1,9 +1,9 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.api.endpoint.Caller;
-import io.shareddb.api.endpoint.Scope;
-import io.shareddb.api.http.Problem;
-import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * What callers may see and do of others' sessions, as an engine would judge it. Tokens and the local command line are no
- * accounts: their scope says it. Thread-safe; methods block, for some seconds at most.
+ * What callers may see and do of others' sessions, as an engine would judge it. Tokens and the local command line are
+ * no accounts: their scope says it. Thread-safe; methods block, for some seconds at most.
  */
 public record AccountRights(Accounts accounts) {
     private static final int SECONDS = 5;

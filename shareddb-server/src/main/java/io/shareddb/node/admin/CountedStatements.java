@@ -1,13 +1,13 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.api.activity.DigestTotals;
-import io.shareddb.api.activity.DigestTotals.Latency;
-import io.shareddb.api.activity.NodeSlowStatement;
-import io.shareddb.api.activity.SlowStatementView;
-import io.shareddb.api.activity.StatementSource;
-import io.shareddb.api.endpoint.Caller;
-import io.shareddb.api.http.Problem;
-import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.activity.DigestTotals;
+import io.shareddb.api.admin.activity.DigestTotals.Latency;
+import io.shareddb.api.admin.activity.NodeSlowStatement;
+import io.shareddb.api.admin.activity.SlowStatementView;
+import io.shareddb.api.admin.activity.StatementSource;
 import io.shareddb.proxy.mysql.sql.StatementDigest;
 import io.shareddb.proxy.stats.Latencies;
 import io.shareddb.proxy.stats.SlowStatement;

@@ -1,6 +1,6 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.api.diagnostics.DiagnosticsEndpoints;
+import io.shareddb.api.v1.cluster.DiagnosticsEndpoints;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Secret;

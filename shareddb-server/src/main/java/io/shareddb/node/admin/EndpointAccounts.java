@@ -1,12 +1,12 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.api.access.DatabaseAccounts;
-import io.shareddb.api.data.SqlConnections;
-import io.shareddb.api.data.SqlSession;
-import io.shareddb.api.endpoint.Caller;
-import io.shareddb.api.endpoint.Scope;
-import io.shareddb.api.http.Problem;
-import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.access.DatabaseAccounts;
+import io.shareddb.api.admin.query.SqlConnections;
+import io.shareddb.api.admin.query.SqlSession;
 import java.net.InetAddress;
 import java.sql.ResultSet;
 import java.sql.SQLException;

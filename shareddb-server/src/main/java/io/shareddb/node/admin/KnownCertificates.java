@@ -1,6 +1,6 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.api.settings.ClientAccess.Certificate;
+import io.shareddb.api.admin.settings.ClientAccess.Certificate;
 import io.shareddb.log.tls.PemFiles;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.TlsConfig;
@@ -16,7 +16,10 @@ import javax.naming.ldap.LdapName;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The certificates in a node's files. Those that follow from the cluster's secret never expire, and are none. Stateless. */
+/**
+ * The certificates in a node's files. Those that follow from the cluster's secret never expire, and are none.
+ * Stateless.
+ */
 final class KnownCertificates {
     private static final Logger log = LoggerFactory.getLogger(KnownCertificates.class);
 

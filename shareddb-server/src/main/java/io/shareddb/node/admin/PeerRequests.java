@@ -1,9 +1,9 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.api.cluster.HttpPeerClient;
-import io.shareddb.api.endpoint.ForwardedRequest;
-import io.shareddb.api.endpoint.ForwardedResponse;
-import io.shareddb.api.endpoint.NodeRequests;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.peer.HttpPeerClient;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.cluster.peer.PeerException;
 import io.shareddb.log.NodeId;

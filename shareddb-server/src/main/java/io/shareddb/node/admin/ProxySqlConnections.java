@@ -3,11 +3,11 @@ package io.shareddb.node.admin;
 import com.mysql.cj.jdbc.Driver;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.shareddb.api.data.SqlConnections;
-import io.shareddb.api.data.SqlSession;
-import io.shareddb.api.endpoint.Caller;
-import io.shareddb.api.http.Problem;
-import io.shareddb.api.http.ProblemException;
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.query.SqlConnections;
+import io.shareddb.api.admin.query.SqlSession;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.mysql.client.BulkConnection;
 import io.shareddb.engine.mysql.flavor.InternalSessions;
@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 import org.xnio.Options;
 
 /**
- * Sessions at this node's own MySQL endpoint, so that rights, routing, consistency and the rules for statements are those
- * of every client. Callers without an account work as the cluster itself. Thread-safe.
+ * Sessions at this node's own MySQL endpoint, so that rights, routing, consistency and the rules for statements are
+ * those of every client. Callers without an account work as the cluster itself. Thread-safe.
  */
 public final class ProxySqlConnections implements SqlConnections, AutoCloseable {
     private static final int MAX_SESSIONS = 10; // fewer than the threads of the HTTP server, which has more to answer

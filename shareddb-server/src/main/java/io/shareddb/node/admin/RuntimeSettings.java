@@ -2,12 +2,12 @@ package io.shareddb.node.admin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.netty.util.NetUtil;
-import io.shareddb.api.http.Problem;
-import io.shareddb.api.http.ProblemException;
-import io.shareddb.api.settings.ChangedSettings;
-import io.shareddb.api.settings.ClientAccess;
-import io.shareddb.api.settings.SettingGroup;
-import io.shareddb.api.settings.SettingsService;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.settings.ChangedSettings;
+import io.shareddb.api.admin.settings.ClientAccess;
+import io.shareddb.api.admin.settings.SettingGroup;
+import io.shareddb.api.admin.settings.SettingsService;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.cluster.member.StateException;
 import io.shareddb.cluster.member.StateStore;

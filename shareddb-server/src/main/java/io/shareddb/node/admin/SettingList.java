@@ -1,6 +1,6 @@
 package io.shareddb.node.admin;
 
-import io.shareddb.api.settings.SettingGroup;
+import io.shareddb.api.admin.settings.SettingGroup;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Setting;
 import java.util.List;

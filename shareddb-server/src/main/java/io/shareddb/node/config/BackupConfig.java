@@ -1,9 +1,9 @@
 package io.shareddb.node.config;
 
-import io.shareddb.api.backup.BackupSchedule;
-import io.shareddb.api.backup.BackupSettings;
-import io.shareddb.api.backup.store.BackupCodec;
-import io.shareddb.api.backup.store.S3Store;
+import io.shareddb.api.admin.backup.BackupSchedule;
+import io.shareddb.api.admin.backup.BackupSettings;
+import io.shareddb.api.admin.backup.store.BackupCodec;
+import io.shareddb.api.admin.backup.store.S3Store;
 import io.shareddb.node.layout.NodeLayout;
 import java.nio.file.Path;
 import java.time.Duration;

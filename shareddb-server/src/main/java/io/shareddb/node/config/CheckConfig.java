@@ -1,6 +1,6 @@
 package io.shareddb.node.config;
 
-import io.shareddb.api.check.CheckSchedule;
+import io.shareddb.api.admin.check.CheckSchedule;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package io.shareddb.node.config;
 
-import io.shareddb.api.backup.BackupSettings;
+import io.shareddb.api.admin.backup.BackupSettings;
 import io.shareddb.cluster.storage.StorageLimits;
 import java.nio.file.Path;
 import java.util.Map;

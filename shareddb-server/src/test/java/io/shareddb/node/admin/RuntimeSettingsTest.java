@@ -3,8 +3,8 @@ package io.shareddb.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.shareddb.api.http.ProblemException;
-import io.shareddb.api.settings.ChangedSettings;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.settings.ChangedSettings;
 import io.shareddb.cluster.member.FileStateStore;
 import io.shareddb.node.config.NodeConfig;
 import io.shareddb.node.config.Setting;

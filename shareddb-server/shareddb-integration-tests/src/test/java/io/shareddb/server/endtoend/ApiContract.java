@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
-import io.shareddb.api.access.LocalClient;
+import io.shareddb.api.admin.access.LocalClient;
 import io.undertow.util.PathTemplateMatcher;
 import java.io.IOException;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package io.shareddb.proxy.mysql.history;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.shareddb.api.operation.RepeatedTask;
+import io.shareddb.api.admin.operation.RepeatedTask;
 import io.shareddb.engine.mysql.history.HistoryIndex;
 import io.shareddb.engine.mysql.history.TransactionHistory;
 import io.shareddb.engine.mysql.origin.Origin;

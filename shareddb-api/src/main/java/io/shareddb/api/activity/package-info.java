@@ -1,5 +1,0 @@
-/** What the database does now and did lately: sessions, statements. */
-@NullMarked
-package io.shareddb.api.activity;
-
-import org.jspecify.annotations.NullMarked;

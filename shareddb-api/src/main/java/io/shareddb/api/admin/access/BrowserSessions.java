@@ -1,0 +1,74 @@
+package io.shareddb.api.admin.access;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.cluster.member.ClusterJson;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+
+/**
+ * Sessions of browsers. Nodes keep none: all that there is to know stands in the cookie, which only nodes can read and
+ * write. So a login holds on every node, whichever a load balancer picks, and after restarts. Thread-safe.
+ */
+public final class BrowserSessions {
+    public static final Duration LIFE = Duration.ofHours(12);
+    private static final String ABOUT = "browser session";
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final Sealer sealer;
+    private final Clock clock;
+    private final Logouts logouts;
+
+    public BrowserSessions(Sealer sealer, ClusterTables tables, Clock clock) {
+        this.logouts = new Logouts(tables, clock);
+        this.sealer = sealer;
+        this.clock = clock;
+    }
+
+    public BrowserSession begin(Caller.Login login, Scope scope) {
+        long expires = clock.millis() + LIFE.toMillis();
+        return new BrowserSession(random(), random(), login.user(), login.password(), scope, expires);
+    }
+
+    private static String random() {
+        byte[] bytes = new byte[18];
+        RANDOM.nextBytes(bytes);
+        return Base64.getUrlEncoder().encodeToString(bytes);
+    }
+
+    public String cookie(BrowserSession session) {
+        try {
+            return Base64.getUrlEncoder()
+                    .withoutPadding()
+                    .encodeToString(sealer.seal(ClusterJson.mapper().writeValueAsBytes(session), ABOUT));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("cannot serialize the login as JSON", e);
+        }
+    }
+
+    /** Empty if it is none of this cluster's, has expired or was ended. May block. */
+    public Optional<BrowserSession> open(String cookie) {
+        try {
+            Optional<byte[]> content = sealer.open(Base64.getUrlDecoder().decode(cookie), ABOUT);
+            if (content.isEmpty()) {
+                return Optional.empty();
+            }
+            BrowserSession session = ClusterJson.mapper().readValue(content.get(), BrowserSession.class);
+            return Optional.of(session)
+                    .filter(open -> open.expiresMillis() > clock.millis() && !logouts.contains(open));
+        } catch (IllegalArgumentException | IOException e) {
+            return Optional.empty(); // another version's
+        }
+    }
+
+    /** This node takes it no more. */
+    public void end(BrowserSession session) {
+        logouts.add(session);
+    }
+}

@@ -1,0 +1,69 @@
+package io.shareddb.api.admin.access;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Sends requests to the management API of a node on this machine, and proves with the node's {@linkplain LocalToken
+ * file} that it may. Stateless.
+ */
+public final class LocalClient {
+    /** A node hangs up on a longer upload of a stranger, so a short request asks for the file first. */
+    private static final int REPEATABLE_BYTES = 4096;
+
+    private static final Duration PROBE_LIMIT = Duration.ofSeconds(10);
+
+    private LocalClient() {}
+
+    /**
+     * As {@link HttpClient#send}. If the node wants to know who asks and names its file, the request is sent again with
+     * what is in it; if that cannot be read, the node's refusal is the answer.
+     */
+    public static <T> HttpResponse<T> send(HttpClient http, HttpRequest request, HttpResponse.BodyHandler<T> body)
+            throws IOException, InterruptedException {
+        if (request.bodyPublisher()
+                        .filter(file -> file.contentLength() > REPEATABLE_BYTES)
+                        .isPresent()
+                && request.headers().firstValue("Authorization").isEmpty()) {
+            HttpRequest probe = HttpRequest.newBuilder(request.uri().resolve("/v1/cluster"))
+                    .timeout(PROBE_LIMIT)
+                    .build();
+            Optional<String> token = token(request, http.send(probe, HttpResponse.BodyHandlers.discarding()));
+            return http.send(token.map(found -> withToken(request, found)).orElse(request), body);
+        }
+        HttpResponse<T> answer = http.send(request, body);
+        if (answer.statusCode() != 401
+                || request.headers().firstValue("Authorization").isPresent()) {
+            return answer;
+        }
+        Optional<String> token = token(request, answer);
+        if (token.isEmpty()) {
+            return answer;
+        }
+        return http.send(withToken(request, token.get()), body);
+    }
+
+    private static HttpRequest withToken(HttpRequest request, String token) {
+        return HttpRequest.newBuilder(request, (name, value) -> true)
+                .header("Authorization", "Bearer " + token)
+                .build();
+    }
+
+    private static Optional<String> token(HttpRequest request, HttpResponse<?> refusal) {
+        try {
+            Optional<Path> file = LocalToken.fileIn(refusal);
+            return file.isPresent()
+                            && InetAddress.getByName(request.uri().getHost()).isLoopbackAddress()
+                    ? LocalToken.read(file.get(), request.uri())
+                    : Optional.empty();
+        } catch (IOException e) { // another user's
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package io.shareddb.api.admin.access;
+
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Database accounts whose passwords were right a short while ago, so that not each request costs a login at the
+ * database. A change of accounts counts at once. While the database cannot tell, what it said since the last change
+ * holds. Thread-safe.
+ */
+public final class Logins {
+    private static final long FRESH_NANOS = Duration.ofMinutes(1).toNanos();
+    private static final long USABLE_NANOS = Duration.ofHours(1).toNanos();
+    private static final int MAX_KNOWN = 1000;
+
+    /** Answers to wrong passwords take their time; those who wait for them must leave threads to others. */
+    private static final int AT_A_TIME = 8;
+
+    /** How long a request waits for the check of another. */
+    private static final int SHARE_SECONDS = 2;
+
+    private record Known(Scope scope, long version, long nanos) {}
+
+    private final DatabaseAccounts accounts;
+    private final LongSupplier nanos;
+    private final Semaphore places = new Semaphore(AT_A_TIME);
+    private final Map<String, CompletableFuture<Scope>> underWay = new ConcurrentHashMap<>();
+    private final SecretKeySpec nameKey; // no password stays in memory for this
+
+    private final Map<String, Known> known = new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Known> eldest) {
+            return size() > MAX_KNOWN;
+        }
+    }; // guarded by itself
+
+    /** @param nanos a clock, as {@link System#nanoTime} */
+    public Logins(DatabaseAccounts accounts, LongSupplier nanos) {
+        this.accounts = accounts;
+        this.nanos = nanos;
+        byte[] random = new byte[32];
+        new SecureRandom().nextBytes(random);
+        nameKey = new SecretKeySpec(random, "HmacSHA256");
+    }
+
+    /**
+     * As {@link DatabaseAccounts#check}, and 429 if too many others wait for the same.
+     *
+     * @param otherwise holds if the database cannot tell now and has not told before; null for none
+     */
+    public Scope check(Caller.Login login, InetAddress client, @Nullable Scope otherwise) {
+        String name = name(login, client);
+        Optional<Known> before = known(name, USABLE_NANOS);
+        boolean outdated = before.isPresent() && before.get().version() != accounts.version();
+        String key = name + " " + accounts.version();
+        if (before.isPresent()
+                && !outdated
+                && (nanos.getAsLong() - before.get().nanos() < FRESH_NANOS || underWay.containsKey(key))) {
+            return before.get().scope();
+        }
+        try {
+            return checkOnce(key, login, client);
+        } catch (ProblemException e) {
+            if (e.problem().status() == 401) {
+                synchronized (known) {
+                    known.remove(name);
+                }
+                throw e;
+            }
+            Scope last = before.map(Known::scope).orElse(otherwise);
+            boolean provoked = before.isEmpty() && e.problem().status() == 429; // anybody can bring that about
+            if (last == null || outdated || provoked) {
+                throw e;
+            }
+            return last;
+        }
+    }
+
+    /** Requests that come together with the same login, as those of a page do, share one check. */
+    private Scope checkOnce(String key, Caller.Login login, InetAddress client) {
+        CompletableFuture<Scope> own = new CompletableFuture<>();
+        CompletableFuture<Scope> first = underWay.putIfAbsent(key, own);
+        if (first != null) {
+            return shared(first).orElseGet(() -> checkNow(login, client));
+        }
+        try {
+            Scope scope = checkNow(login, client);
+            own.complete(scope);
+            return scope;
+        } finally {
+            underWay.remove(key);
+            own.completeExceptionally(new IllegalStateException("the login check failed"));
+        }
+    }
+
+    private static Optional<Scope> shared(CompletableFuture<Scope> check) {
+        return check.handle((scope, failure) -> Optional.ofNullable(scope))
+                .completeOnTimeout(Optional.empty(), SHARE_SECONDS, TimeUnit.SECONDS)
+                .join();
+    }
+
+    /** The same without what is known from before. */
+    public Scope checkNow(Caller.Login login, InetAddress client) {
+        if (!places.tryAcquire()) {
+            throw new ProblemException(new Problem(
+                    429,
+                    "too-many-logins",
+                    "Too many concurrent logins",
+                    AT_A_TIME + " other logins are being verified",
+                    "try again in a few seconds"));
+        }
+        try {
+            long version = accounts.version(); // first, so that a change meanwhile outdates the answer
+            Scope scope = accounts.check(login, client);
+            synchronized (known) {
+                known.put(name(login, client), new Known(scope, version, nanos.getAsLong()));
+            }
+            return scope;
+        } finally {
+            places.release();
+        }
+    }
+
+    private Optional<Known> known(String name, long maxNanos) {
+        synchronized (known) {
+            return Optional.ofNullable(known.get(name)).filter(entry -> nanos.getAsLong() - entry.nanos() < maxNanos);
+        }
+    }
+
+    private String name(Caller.Login login, InetAddress client) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(nameKey);
+            for (String part : new String[] {login.user(), login.password(), client.getHostAddress()}) {
+                byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
+                mac.update(new byte[] {(byte) (bytes.length >> 8), (byte) bytes.length});
+                mac.update(bytes);
+            }
+            return HexFormat.of().formatHex(mac.doFinal());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("HmacSHA256 is part of every JDK", e);
+        }
+    }
+}

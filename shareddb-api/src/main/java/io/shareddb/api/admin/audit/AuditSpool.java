@@ -1,0 +1,98 @@
+package io.shareddb.api.admin.audit;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.FailureText;
+import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The entries that the database does not have yet. They are also in a file, one JSON object per line, so that they
+ * survive this process. While the file cannot be written, they wait in memory alone. Thread-safe, with one consumer.
+ */
+final class AuditSpool {
+    private static final Logger log = LoggerFactory.getLogger(AuditSpool.class);
+    private static final int MAX_ENTRIES = 2000;
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final Path file;
+    private final List<AuditEntry> entries = new ArrayList<>(); // guarded by this, as the file is
+
+    /** Reads what an earlier process left in {@code file}. */
+    AuditSpool(Path file) throws IOException {
+        this.file = file;
+        if (Files.exists(file)) {
+            try (BufferedReader lines =
+                    new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
+                lines.lines().filter(line -> !line.isEmpty()).forEach(this::restore);
+            }
+        }
+    }
+
+    private void restore(String line) {
+        try {
+            entries.add(ClusterJson.mapper().readValue(line, AuditEntry.class));
+        } catch (JsonProcessingException e) {
+            log.warn("skipping an incomplete audit entry in {}", file);
+        }
+    }
+
+    /** Returns when {@code entry} is on disk; false if too many wait already. */
+    synchronized boolean add(AuditEntry entry) {
+        int room = entry.reason() == null ? MAX_ENTRIES : MAX_ENTRIES / 2; // refusals must not crowd out changes
+        if (entries.size() >= room) {
+            return false;
+        }
+        entries.add(entry);
+        try {
+            write(file, List.of(entry), StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            log.warn("cannot save a pending audit entry to disk, keeping it in memory: {}", FailureText.of(e));
+        }
+        notifyAll();
+        return true;
+    }
+
+    /** Waits for entries, and returns up to {@code limit} of the oldest. They stay until {@link #remove}. */
+    synchronized List<AuditEntry> peek(int limit) throws InterruptedException {
+        while (entries.isEmpty()) {
+            wait();
+        }
+        return List.copyOf(entries.subList(0, Math.min(limit, entries.size())));
+    }
+
+    /** Forgets the {@code count} oldest entries. */
+    synchronized void remove(int count) {
+        entries.subList(0, count).clear();
+        try {
+            Path next = file.resolveSibling(file.getFileName() + ".new");
+            write(next, entries, StandardOpenOption.TRUNCATE_EXISTING);
+            DurableFiles.move(next, file);
+        } catch (IOException e) {
+            log.warn("audit entries may be recorded twice after a restart: {}", FailureText.of(e));
+        }
+    }
+
+    /** The line break comes first, so that a torn entry does not damage the next one. */
+    private static void write(Path to, List<AuditEntry> some, StandardOpenOption mode) throws IOException {
+        try (OutputStream out = new BufferedOutputStream(
+                Files.newOutputStream(to, StandardOpenOption.CREATE, mode, StandardOpenOption.DSYNC), BUFFER_BYTES)) {
+            for (AuditEntry entry : some) {
+                out.write('\n');
+                out.write(ClusterJson.mapper().writeValueAsBytes(entry));
+            }
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.shareddb.api.admin.audit;
+
+import io.shareddb.api.admin.ProblemException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves entries from the node's {@linkplain AuditSpool spool} to the database, on a thread of its own. Each is written
+ * at least once, and stands in the node's log as well. Thread-safe.
+ */
+public final class AuditWriter implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(AuditWriter.class);
+
+    private static final int AT_ONCE = 100;
+    private static final long AGAIN_MILLIS = 1000;
+    private static final long CLOSE_MILLIS = 3000;
+
+    private final AuditLog audit;
+    private final String node;
+    private final AuditSpool spool;
+    private final Thread thread;
+
+    /**
+     * Starts with what an earlier process left.
+     *
+     * @param node the name of this one
+     * @param spoolFile where entries wait for a leader
+     */
+    public AuditWriter(AuditLog audit, String node, Path spoolFile) throws IOException {
+        this.spool = new AuditSpool(spoolFile);
+        this.audit = audit;
+        this.node = node;
+        thread = new Thread(this::run, node + "-audit");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    public void add(AuditEntry entry) {
+        log.info(
+                "audit: user={} address={} client={} request={} result={}",
+                entry.user(),
+                entry.address(),
+                entry.client(),
+                entry.request(),
+                entry.result());
+        if (!spool.add(entry)) {
+            log.error("the preceding audit entry was dropped from the audit log: too many entries are pending");
+        }
+    }
+
+    /** Records a change that somebody made through the node's directory instead of the API. */
+    public void addLocal(String command, String action) {
+        add(new AuditEntry(
+                0,
+                Instant.now().truncatedTo(ChronoUnit.MILLIS).toString(),
+                "local",
+                "",
+                "shareddb",
+                node,
+                action,
+                "done",
+                null,
+                command));
+    }
+
+    public String node() {
+        return node;
+    }
+
+    private void run() {
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                List<AuditEntry> next = spool.peek(AT_ONCE);
+                write(next);
+                spool.remove(next.size());
+            }
+        } catch (InterruptedException e) {
+            log.debug("pending audit entries will be written after the next start");
+        }
+    }
+
+    private void write(List<AuditEntry> entries) throws InterruptedException {
+        while (true) {
+            try {
+                audit.append(entries);
+                return;
+            } catch (ProblemException e) {
+                log.debug("{} audit entries are pending: {}", entries.size(), e.getMessage());
+            } catch (RuntimeException e) {
+                log.warn("{} audit entries are pending", entries.size(), e);
+            }
+            TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);
+        }
+    }
+
+    /** Lets a write that is under way finish. */
+    @Override
+    public void close() {
+        thread.interrupt();
+        try {
+            thread.join(CLOSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.shareddb.api.admin.backup;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.backup.store.BackupCatalog;
+import io.shareddb.api.admin.backup.store.DirectoryStore;
+import io.shareddb.api.admin.backup.store.S3Store;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.operation.OperationRegistry;
+import io.shareddb.api.admin.operation.RepeatedTask;
+import io.shareddb.api.admin.query.SqlConnections;
+import io.shareddb.api.admin.query.SqlSession;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.scratch.ScratchEngine;
+import io.shareddb.log.io.FailureText;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Backups, restores, branches and queries of the past on one node. Thread-safe. */
+public final class BackupFeature implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(BackupFeature.class);
+    private static final Duration TICK = Duration.ofMillis(250);
+
+    private final BackupHost host;
+    private final Timeline timeline;
+    private final PastStates states;
+    private final PastStateCache cache;
+    private final Backups backups;
+    private final Restores restores;
+    private final Branches branches;
+    private final BackupStarter starter;
+    private final ScheduledExecutorService threads =
+            Executors.newScheduledThreadPool(2, new DefaultThreadFactory("backups", true));
+
+    /** Deletes the files that an earlier process left, and starts the schedule. */
+    public BackupFeature(BackupHost host, ClusterMonitor monitor, NodeRequests nodes, OperationRegistry operations) {
+        this.host = host;
+        DirectoryStore directory =
+                new DirectoryStore(monitor.own().name(), host.settings().directory());
+        deleteLeftovers(directory, host.scratchDirectory());
+        timeline = new Timeline(
+                host,
+                new BackupCatalog(directory, host.settings().bucket().map(S3Store::new), nodes, monitor::name),
+                monitor);
+        states = new PastStates(timeline);
+        cache = new PastStateCache(states);
+        backups = new Backups(timeline, states);
+        restores = new Restores(timeline, cache, backups);
+        branches = new Branches(states, directory.name());
+        starter = new BackupStarter(timeline, backups, operations);
+        BackupScheduler scheduler = new BackupScheduler(timeline, starter);
+        RepeatedTask.schedule(threads, TICK, "complete a restore", restores::recover);
+        RepeatedTask.schedule(threads, TICK, "run the backup schedule", () -> {
+            branches.deleteExpired(Instant.now());
+            cache.dropExpired();
+            scheduler.tick(Instant.now());
+        });
+    }
+
+    private static void deleteLeftovers(DirectoryStore directory, Path scratch) {
+        try {
+            ScratchEngine.deleteLeftovers(scratch);
+            directory.deleteUnfinished();
+        } catch (IOException | EngineException e) {
+            log.warn("cannot delete the files of unfinished backups and restores: {}", FailureText.of(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    public Timeline timeline() {
+        return timeline;
+    }
+
+    public Backups backups() {
+        return backups;
+    }
+
+    public Restores restores() {
+        return restores;
+    }
+
+    public Branches branches() {
+        return branches;
+    }
+
+    public BackupStarter starter() {
+        return starter;
+    }
+
+    /**
+     * Read-only sessions on the state of a sequence number, time or backup. That has no accounts, so it is for
+     * administrators.
+     */
+    public SqlConnections at(String when) {
+        return (caller, options) -> {
+            if (!caller.scope().includes(Scope.ADMIN)) {
+                throw new ProblemException(Problem.forbidden("a point-in-time query requires the scope admin"));
+            }
+            RestorePoint point = await(job -> timeline.at(when));
+            String seq = String.valueOf(point.seq().orElse(0));
+            PastStateCache.Lease lease = await(job -> cache.lease(point, job));
+            try {
+                EngineAccess engine = lease.state().engine().access();
+                Caller reader = new Caller(
+                        caller.name(),
+                        Scope.READ,
+                        caller.address(),
+                        new Caller.Login(lease.reader().user(), lease.reader().password()));
+                SqlSession session = host.connect(
+                        new InetSocketAddress(engine.host(), engine.port()),
+                        reader,
+                        new SqlConnections.Options(options.database(), false, "", options.limit()));
+                return new PastSqlSession(
+                        session,
+                        new SqlSession.Origin(timeline.monitor().own().name(), "branch", seq),
+                        lease,
+                        new AtomicBoolean());
+            } catch (SQLException | RuntimeException e) {
+                lease.close();
+                throw e;
+            }
+        };
+    }
+
+    private <T> T await(Job.Body<T> work) {
+        try {
+            return Job.run(host, Optional.empty(), work);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ProblemException(Problem.unavailable("this node is shutting down"));
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        states.close();
+    }
+}

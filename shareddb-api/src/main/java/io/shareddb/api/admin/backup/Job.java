@@ -1,0 +1,112 @@
+package io.shareddb.api.admin.backup;
+
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.operation.Progress;
+import io.shareddb.api.admin.operation.Task;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.dump.DumpException;
+import io.shareddb.engine.mysql.dump.Workspace;
+import io.shareddb.engine.mysql.restore.RestoreException;
+import io.shareddb.log.io.FailureText;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** One piece of long work. It tells its progress, and stops when it is cancelled or a disk fills up. Thread-safe. */
+public final class Job {
+    private static final long TELL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final BackupHost host;
+    private final Optional<Progress> progress;
+    private final Thread owner = Thread.currentThread();
+    private volatile long nextNanos = System.nanoTime();
+    private volatile double percent;
+
+    /** The work. */
+    @FunctionalInterface
+    public interface Body<T> {
+        T run(Job job) throws IOException, InterruptedException;
+    }
+
+    private Job(BackupHost host, Optional<Progress> progress) {
+        this.host = host;
+        this.progress = progress;
+    }
+
+    /** As an operation. */
+    public static Task task(BackupHost host, Body<?> body) {
+        return progress -> run(host, Optional.of(progress), body);
+    }
+
+    /** Runs {@code body} on this thread, and turns its failures into problems. */
+    public static <T> T run(BackupHost host, Optional<Progress> progress, Body<T> body) throws InterruptedException {
+        try {
+            Files.createDirectories(host.scratchDirectory());
+            return body.run(new Job(host, progress));
+        } catch (IOException | EngineException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException(e.getMessage());
+            }
+            throw new ProblemException(problem(e));
+        }
+    }
+
+    private static Problem problem(Exception failure) {
+        String detail = FailureText.of(failure);
+        if (failure instanceof RestoreException restore && restore.outcome() != RestoreException.Outcome.NOT_APPLIED) {
+            return new Problem(
+                    500,
+                    "restore-" + restore.outcome().name().toLowerCase(Locale.ROOT),
+                    "The restore was interrupted",
+                    detail);
+        }
+        return failure instanceof DumpException
+                ? new Problem(422, "bad-dump", "The file cannot be loaded", detail)
+                : Problem.conflict(detail);
+    }
+
+    /** For work that fills the scratch directory. */
+    Workspace workspace() {
+        return new Workspace(host.scratchDirectory(), phase -> report(phase, host.scratchDirectory()));
+    }
+
+    /** Tells the phase of work that fills {@code directory}. */
+    void report(String phase, Path directory) throws IOException {
+        checkCancelled();
+        long free = directory.toFile().getUsableSpace();
+        if (free < host.reserveBytes()) {
+            throw new IOException("the disk of " + directory + " has " + free / 1_000_000
+                    + " MB free (expected: at least " + host.reserveBytes() / 1_000_000 + " MB, twice DISK_REFUSE)");
+        }
+        if (progress.isPresent() && System.nanoTime() - nextNanos >= 0) {
+            nextNanos = System.nanoTime() + TELL_NANOS;
+            progress.get().phase(phase);
+            progress.get().percent(percent);
+        }
+    }
+
+    /** Of the present phase, 0 to 100. */
+    void percent(double done) {
+        percent = done;
+    }
+
+    /** From here on the work cannot be cancelled. */
+    void commit(String phase) throws IOException {
+        progress.ifPresent(told -> {
+            told.cancellable(false);
+            told.phase(phase);
+        });
+        checkCancelled();
+    }
+
+    private void checkCancelled() throws InterruptedIOException {
+        if (owner.isInterrupted()) {
+            throw new InterruptedIOException("the operation was cancelled");
+        }
+    }
+}

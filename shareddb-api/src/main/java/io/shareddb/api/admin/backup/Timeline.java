@@ -1,0 +1,215 @@
+package io.shareddb.api.admin.backup;
+
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.backup.store.Backup;
+import io.shareddb.api.admin.backup.store.BackupCatalog;
+import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.history.TransactionHistory;
+import io.shareddb.engine.mysql.managed.ManagedEngine;
+import io.shareddb.engine.mysql.scratch.LogReplay;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.Resolution;
+import io.shareddb.log.position.EnginePosition;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
+
+/** Finds the backup and the part of the log that lead to a state. Thread-safe; blocks, and may be interrupted. */
+public record Timeline(BackupHost host, BackupCatalog catalog, ClusterMonitor monitor) {
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Pattern SEQ = Pattern.compile("\\d{1,18}");
+
+    /** Every transaction from this one on can be restored. */
+    public record Coverage(String from, String fromSeq) {}
+
+    /** Of a sequence number, a time, or a backup. */
+    public RestorePoint at(String text) throws InterruptedException {
+        if (SEQ.matcher(text).matches()) {
+            return atSeq(text);
+        }
+        return text.matches("\\d{4}-.*:.*") ? atTime(text) : of(catalog.find(text));
+    }
+
+    public RestorePoint now() throws InterruptedException {
+        return atSeq(host.archive().committed().seq());
+    }
+
+    public RestorePoint of(StoredBackup stored) {
+        Backup backup = stored.backup();
+        return new RestorePoint(
+                Optional.of(stored),
+                Optional.empty(),
+                isOwn(backup) ? OptionalLong.of(seqOf(backup)) : OptionalLong.empty(),
+                backup.time());
+    }
+
+    public RestorePoint atTime(String text) throws InterruptedException {
+        Instant time;
+        try {
+            time = OffsetDateTime.parse(text).toInstant();
+        } catch (DateTimeParseException e) {
+            throw new ProblemException(
+                    Problem.badRequest("time: " + text + " (expected: a time such as 2026-12-01T10:00Z)"));
+        }
+        if (time.isAfter(Instant.now()) || time.isBefore(Instant.EPOCH)) {
+            throw new ProblemException(Problem.badRequest("time: " + text + " (expected: a time in the past)"));
+        }
+        long seq = read(() -> history().firstSince(time.toEpochMilli() + 1) - 1);
+        if (seq < host.archive().firstSeq()) {
+            throw notCovered("the transaction history starts after " + text);
+        }
+        return atSeq(seq);
+    }
+
+    public RestorePoint atSeq(String text) throws InterruptedException {
+        long last = host.archive().committed().seq();
+        if (!SEQ.matcher(text).matches() || Long.parseLong(text) < 1 || Long.parseLong(text) > last) {
+            throw new ProblemException(
+                    Problem.badRequest("sequence number: " + text + " (expected: 1 to " + last + ")"));
+        }
+        return atSeq(Long.parseLong(text));
+    }
+
+    private RestorePoint atSeq(long seq) throws InterruptedException {
+        return atSeq(seq, Instant.MAX);
+    }
+
+    /** Another way to the same state, from an older backup or from the beginning. */
+    Optional<RestorePoint> withOlderBase(RestorePoint point) throws InterruptedException {
+        if (point.replay().isEmpty() || point.base().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(atSeq(
+                        point.seq().orElseThrow(), point.base().get().backup().time()))
+                .filter(RestorePoint::canBeBuilt);
+    }
+
+    private RestorePoint atSeq(long seq, Instant baseBefore) throws InterruptedException {
+        BackupCatalog.Listing listing = catalog.list();
+        for (StoredBackup base : bases(listing)) {
+            Backup backup = base.backup();
+            if (!backup.time().isBefore(baseBefore)) {
+                continue;
+            }
+            if (seqOf(backup) == seq && seq < host.archive().firstSeq()) {
+                return of(base);
+            }
+            if (seqOf(backup) <= seq && continues(positionOf(backup), seqOf(backup))) {
+                return replaying(Optional.of(base), positionOf(backup), seq);
+            }
+        }
+        if (host.beganEmpty() && continues("", 0)) {
+            return replaying(Optional.empty(), "", seq);
+        }
+        if (seq + 1 >= host.archive().firstSeq()) {
+            return new RestorePoint(Optional.empty(), Optional.empty(), OptionalLong.of(seq), timeOf(seq));
+        }
+        throw notCovered(("the transaction history starts at transaction "
+                        + host.archive().firstSeq() + ", and no backup exists between that transaction and " + seq
+                        + ". " + String.join(" ", listing.warnings()))
+                .strip());
+    }
+
+    private RestorePoint replaying(Optional<StoredBackup> base, String from, long seq) throws InterruptedException {
+        LogArchive archive = host.archive();
+        LogReplay replay = new LogReplay(archive, from, read(() -> archive.positionAt(seq)), seq);
+        return new RestorePoint(base, Optional.of(replay), OptionalLong.of(seq), timeOf(seq));
+    }
+
+    public Optional<Coverage> coverage(BackupCatalog.Listing listing) throws InterruptedException {
+        if (host.beganEmpty() && continues("", 0)) {
+            return Optional.of(new Coverage(timeOf(1).toString(), "1"));
+        }
+        List<StoredBackup> bases = bases(listing);
+        for (int i = bases.size() - 1; i >= 0; i--) {
+            Backup backup = bases.get(i).backup();
+            if (continues(positionOf(backup), seqOf(backup))) {
+                return Optional.of(new Coverage(backup.at(), String.valueOf(seqOf(backup))));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The last transaction of an engine that stands at {@code position}. */
+    long seqAt(EnginePosition position) throws InterruptedException {
+        Resolution place = read(() -> host.archive().resolve(position));
+        if (place.diverged() || place.dropped()) {
+            throw new EngineException(
+                    "the engine's position " + position.text() + " is not in the transaction history");
+        }
+        return place.nextSeq() - 1;
+    }
+
+    boolean isOwn(Backup backup) {
+        return backup.source() != null
+                && backup.source().cluster().equals(monitor.view().id());
+    }
+
+    private List<StoredBackup> bases(BackupCatalog.Listing listing) {
+        return listing.items().stream()
+                .filter(item ->
+                        isOwn(item.backup()) && !item.backup().verification().failed())
+                .toList();
+    }
+
+    /** The test that a follower passes before it is fed. */
+    private boolean continues(String position, long seq) throws InterruptedException {
+        LogArchive archive = host.archive();
+        return seq + 1 >= archive.firstSeq()
+                && read(() -> ManagedEngine.families().stream()
+                        .filter(family ->
+                                family.name().equals(archive.committed().family()))
+                        .anyMatch(family -> archive.resolve(family.position(position))
+                                .equals(new Resolution(seq + 1, false, false))));
+    }
+
+    private Instant timeOf(long seq) throws InterruptedException {
+        return read(() -> history().find(seq))
+                .map(found -> Instant.ofEpochMilli(found.timestampMillis()))
+                .orElseGet(Instant::now);
+    }
+
+    private TransactionHistory history() {
+        return new TransactionHistory(host.archive(), PATIENCE);
+    }
+
+    static long seqOf(Backup backup) {
+        return Long.parseLong(backup.seq());
+    }
+
+    private static String positionOf(Backup backup) {
+        return Objects.requireNonNull(backup.source()).position();
+    }
+
+    static ProblemException notCovered(String detail) {
+        return new ProblemException(new Problem(
+                409,
+                "not-covered",
+                "The requested state cannot be restored",
+                detail,
+                "shareddb backup list shows how far back the database can be restored."));
+    }
+
+    /** On a thread that nobody interrupts: an interrupt would close the log's files under other readers. */
+    private static <T> T read(Callable<T> question) throws InterruptedException {
+        FutureTask<T> answer = new FutureTask<>(question);
+        new Thread(answer, "log-lookup").start();
+        try {
+            return answer.get();
+        } catch (ExecutionException e) {
+            throw new ProblemException(Problem.unavailable("cannot read the transaction history: " + e.getMessage()));
+        }
+    }
+}

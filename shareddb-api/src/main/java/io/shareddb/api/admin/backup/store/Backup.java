@@ -1,0 +1,119 @@
+package io.shareddb.api.admin.backup.store;
+
+import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.engine.mysql.dump.TableChecksum;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The manifest of a backup or of an uploaded dump.
+ *
+ * @param at when its state was current, or when it was uploaded; ISO 8601, UTC
+ * @param seq the last transaction in it; null for an uploaded dump, as {@code source} is
+ * @param database takes the statements before the first {@code USE}; may be empty
+ * @param sha256 of the file, hexadecimal
+ * @param node that wrote it
+ * @param tables left out of lists
+ */
+public record Backup(
+        String id,
+        String name,
+        Kind kind,
+        String at,
+        @Nullable String seq,
+        @Nullable Source source,
+        String database,
+        String file,
+        long bytes,
+        String sha256,
+        double seconds,
+        String node,
+        String createdBy,
+        Verification verification,
+        List<TableChecksum> tables) {
+    static final String MANIFEST = ".json";
+
+    private static final Pattern ID = Pattern.compile("b-\\d{8}-\\d{6}-[0-9a-f]{4}");
+    private static final DateTimeFormatter STAMP =
+            DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /** Retention deletes only scheduled backups. */
+    public enum Kind {
+        manual,
+        scheduled,
+        uploaded
+    }
+
+    /** The id of its cluster, the product and version of its engine, and that engine's GTID position. */
+    public record Source(String cluster, String engine, String position) {}
+
+    /** The last attempt to load it; {@code state} is {@code none}, {@code ok} or {@code failed}. */
+    public record Verification(
+            String state, @Nullable String at, @Nullable String reason) {
+        public static final Verification NONE = new Verification("none", null, null);
+
+        public boolean failed() {
+            return state.equals("failed");
+        }
+    }
+
+    public Backup {
+        if (!isId(id) || !file.matches(id + "\\.sql(\\.gz)?(\\.gpg)?")) {
+            throw new IllegalArgumentException("file: " + file + " (expected: the id, then .sql[.gz][.gpg])");
+        }
+        at = Instant.parse(at).toString();
+        tables = List.copyOf(tables);
+        Objects.requireNonNull(verification);
+    }
+
+    public static boolean isId(String text) {
+        return ID.matcher(text).matches();
+    }
+
+    public static String newId(Instant now) {
+        return "b-" + STAMP.format(now) + "-" + UUID.randomUUID().toString().substring(0, 4);
+    }
+
+    static Backup parse(byte[] json) throws IOException {
+        return ClusterJson.mapper().readValue(json, Backup.class);
+    }
+
+    byte[] toJson() throws IOException {
+        return ClusterJson.mapper().writerWithDefaultPrettyPrinter().writeValueAsBytes(this);
+    }
+
+    public Instant time() {
+        return Instant.parse(at);
+    }
+
+    public Backup with(Verification other, List<TableChecksum> otherTables) {
+        return new Backup(
+                id,
+                name,
+                kind,
+                at,
+                seq,
+                source,
+                database,
+                file,
+                bytes,
+                sha256,
+                seconds,
+                node,
+                createdBy,
+                other,
+                otherTables);
+    }
+
+    public Backup withoutTables() {
+        return with(verification, List.of());
+    }
+}

@@ -1,0 +1,204 @@
+package io.shareddb.api.admin.backup.store;
+
+import io.shareddb.engine.mysql.dump.BulkInputStream;
+import io.shareddb.engine.mysql.dump.DumpException;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipException;
+import org.bouncycastle.bcpg.HashAlgorithmTags;
+import org.bouncycastle.bcpg.SymmetricKeyAlgorithmTags;
+import org.bouncycastle.openpgp.PGPCompressedData;
+import org.bouncycastle.openpgp.PGPEncryptedDataGenerator;
+import org.bouncycastle.openpgp.PGPEncryptedDataList;
+import org.bouncycastle.openpgp.PGPException;
+import org.bouncycastle.openpgp.PGPLiteralData;
+import org.bouncycastle.openpgp.PGPLiteralDataGenerator;
+import org.bouncycastle.openpgp.PGPPBEEncryptedData;
+import org.bouncycastle.openpgp.bc.BcPGPObjectFactory;
+import org.bouncycastle.openpgp.operator.bc.BcPBEDataDecryptorFactory;
+import org.bouncycastle.openpgp.operator.bc.BcPBEKeyEncryptionMethodGenerator;
+import org.bouncycastle.openpgp.operator.bc.BcPGPDataEncryptorBuilder;
+import org.bouncycastle.openpgp.operator.bc.BcPGPDigestCalculatorProvider;
+
+/**
+ * The layers of a backup's file: SQL, in gzip, in OpenPGP with a passphrase (AES-256 with integrity protection). So
+ * {@code gpg -d FILE | gunzip} gives the SQL. Immutable.
+ *
+ * @see <a href="https://www.rfc-editor.org/rfc/rfc4880#section-5.13">RFC 4880, section 5.13</a>
+ */
+public final class BackupCodec {
+    /** Suffix of a file in OpenPGP. */
+    public static final String ENCRYPTED = ".gpg";
+
+    /** Suffix of a file in gzip. */
+    public static final String COMPRESSED = ".gz";
+
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    /** The passphrase is hashed over 16 MB. */
+    private static final int S2K_COUNT = 0xe0;
+
+    private final String key;
+
+    /** An empty {@code key} switches encryption off. */
+    public BackupCodec(String key) {
+        this.key = key;
+    }
+
+    /** What {@link #encrypt} adds to a file's name. */
+    public String suffix() {
+        return key.isEmpty() ? "" : ENCRYPTED;
+    }
+
+    /** The suffix of the outermost layer, by the first byte, which stays to be read; empty for plain SQL. */
+    public static String layerOf(BufferedInputStream in) throws IOException {
+        in.mark(1);
+        int first = in.read();
+        in.reset();
+        return switch (first) {
+            case 0x1f -> COMPRESSED;
+            case 0x8c, 0xc3 -> ENCRYPTED; // a session key packet, in the old and the new format
+            default -> "";
+        };
+    }
+
+    /** Closing the result closes {@code out}. */
+    public static OutputStream compress(OutputStream out) throws IOException {
+        return new FastGzip(out);
+    }
+
+    private static final class FastGzip extends GZIPOutputStream {
+        FastGzip(OutputStream out) throws IOException {
+            super(out, BUFFER_BYTES);
+            def.setLevel(Deflater.BEST_SPEED);
+        }
+    }
+
+    /** Closing the result closes {@code file}. */
+    public OutputStream encrypt(OutputStream file) throws IOException {
+        if (key.isEmpty()) {
+            return file;
+        }
+        try {
+            PGPEncryptedDataGenerator generator = new PGPEncryptedDataGenerator(
+                    new BcPGPDataEncryptorBuilder(SymmetricKeyAlgorithmTags.AES_256).setWithIntegrityPacket(true));
+            generator.addMethod(new BcPBEKeyEncryptionMethodGenerator(
+                    key.toCharArray(), new BcPGPDigestCalculatorProvider().get(HashAlgorithmTags.SHA256), S2K_COUNT));
+            OutputStream cipher = generator.open(file, new byte[BUFFER_BYTES]);
+            OutputStream literal = new PGPLiteralDataGenerator()
+                    .open(cipher, PGPLiteralData.BINARY, "", PGPLiteralData.NOW, new byte[BUFFER_BYTES]);
+            return new BufferedOutputStream(literal) {
+                @Override
+                public void close() throws IOException {
+                    try (file;
+                            cipher) {
+                        super.close();
+                    }
+                }
+            };
+        } catch (PGPException e) {
+            throw new IOException("cannot encrypt: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * The SQL in a file. Damage may show only at its end, so nothing may rely on what was read before.
+     *
+     * @throws DumpException also from reads, if the file is damaged; a wrong key is no fault of the file
+     */
+    public InputStream decode(InputStream file) throws IOException {
+        try {
+            BufferedInputStream outer = buffered(file);
+            BufferedInputStream plain = layerOf(outer).equals(ENCRYPTED) ? buffered(decrypt(outer)) : outer;
+            InputStream sql = layerOf(plain).equals(COMPRESSED) ? new GZIPInputStream(plain, BUFFER_BYTES) : plain;
+            return checked(sql, () -> {
+                plain.transferTo(OutputStream.nullOutputStream()); // so that each layer sees its end
+                outer.transferTo(OutputStream.nullOutputStream());
+            });
+        } catch (EOFException | ZipException e) {
+            throw damaged(e);
+        }
+    }
+
+    /** The JDK looks for a further member of a gzip file only if bytes are said to be available. */
+    private static BufferedInputStream buffered(InputStream in) {
+        return new BufferedInputStream(in, BUFFER_BYTES) {
+            @Override
+            public synchronized int available() {
+                return 1;
+            }
+        };
+    }
+
+    private InputStream decrypt(InputStream in) throws IOException {
+        try {
+            if (new BcPGPObjectFactory(in).nextObject() instanceof PGPEncryptedDataList list
+                    && !key.isEmpty()
+                    && list.get(0) instanceof PGPPBEEncryptedData data) {
+                InputStream clear = data.getDataStream(
+                        new BcPBEDataDecryptorFactory(key.toCharArray(), new BcPGPDigestCalculatorProvider()));
+                return checked(literal(clear), () -> {
+                    if (!data.verify()) {
+                        throw new PGPException("the integrity check failed");
+                    }
+                });
+            }
+            throw new IOException("the file is encrypted, and this node has no BACKUP_KEY");
+        } catch (PGPException | RuntimeException e) {
+            throw new IOException("the file is damaged or was encrypted with a key other than BACKUP_KEY", e);
+        }
+    }
+
+    private static InputStream literal(InputStream clear) throws IOException, PGPException {
+        Object packet = new BcPGPObjectFactory(clear).nextObject();
+        if (packet instanceof PGPCompressedData compressed) {
+            packet = new BcPGPObjectFactory(compressed.getDataStream()).nextObject();
+        }
+        if (packet instanceof PGPLiteralData literal) {
+            return literal.getInputStream();
+        }
+        throw new PGPException("the file contains no data");
+    }
+
+    private interface Check {
+        void run() throws IOException, PGPException;
+    }
+
+    private static InputStream checked(InputStream in, Check atEnd) {
+        return new BulkInputStream() {
+            private boolean ended;
+
+            @Override
+            protected int readSome(byte[] into, int offset, int length) throws IOException {
+                try {
+                    int some = ended ? -1 : in.read(into, offset, length);
+                    if (some < 0 && !ended) {
+                        atEnd.run();
+                        ended = true;
+                    }
+                    return some;
+                } catch (EOFException | ZipException | PGPException e) {
+                    throw damaged(e);
+                }
+            }
+
+            @Override
+            public void close() throws IOException {
+                in.close();
+            }
+        };
+    }
+
+    private static DumpException damaged(Exception cause) {
+        return new DumpException(
+                cause instanceof EOFException ? "the file is truncated" : "the file is damaged: " + cause.getMessage(),
+                cause);
+    }
+}

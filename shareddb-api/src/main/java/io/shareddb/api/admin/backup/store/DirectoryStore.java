@@ -1,0 +1,112 @@
+package io.shareddb.api.admin.backup.store;
+
+import io.shareddb.log.io.DurableFiles;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.io.Folders;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The backups of this node, readable by its user alone. Several nodes may share the directory. Thread-safe. */
+public record DirectoryStore(String name, Path directory) implements BackupStore {
+    private static final Logger log = LoggerFactory.getLogger(DirectoryStore.class);
+    private static final int CHUNK_BYTES = 256 << 10;
+
+    /** Deletes what this node was writing when it was killed. */
+    public void deleteUnfinished() throws IOException {
+        Folders.delete(unfinished());
+    }
+
+    private Path unfinished() {
+        return directory.resolve(".unfinished-" + name);
+    }
+
+    /** An empty file; the caller passes it to {@link #add} or deletes it. */
+    public Path newFile() throws IOException {
+        return Files.createTempFile(DurableFiles.createDirectories(unfinished()), "", "");
+    }
+
+    /** Makes {@code written} the file of {@code backup}, durably. */
+    public void add(Backup backup, Path written) throws IOException {
+        DurableFiles.move(written, file(backup));
+        try {
+            update(backup);
+        } catch (IOException e) {
+            delete(backup);
+            throw e;
+        }
+    }
+
+    /** Replaces the manifest. */
+    public void update(Backup backup) throws IOException {
+        DurableFiles.move(Files.write(newFile(), backup.toJson()), directory.resolve(backup.id() + Backup.MANIFEST));
+    }
+
+    /** Of its disk, also before the directory is made. */
+    public long freeBytes() {
+        return Stream.iterate(directory, Objects::nonNull, Path::getParent)
+                .filter(Files::exists)
+                .findFirst()
+                .map(path -> path.toFile().getUsableSpace())
+                .orElse(0L);
+    }
+
+    public Path file(Backup backup) {
+        return directory.resolve(backup.file());
+    }
+
+    @Override
+    public List<Backup> list() throws IOException {
+        List<Backup> all = new ArrayList<>();
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> manifests = Files.newDirectoryStream(directory, "b-*" + Backup.MANIFEST)) {
+                manifests.forEach(path -> readable(path).ifPresent(all::add));
+            }
+        }
+        return all;
+    }
+
+    private Optional<Backup> readable(Path manifest) {
+        try {
+            return Optional.of(Backup.parse(Files.readAllBytes(manifest)).withoutTables())
+                    .filter(backup -> Files.exists(file(backup)));
+        } catch (IOException e) {
+            log.warn("skipping the unreadable backup manifest {}: {}", manifest, FailureText.of(e));
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public Backup manifest(String id) throws IOException {
+        if (!Backup.isId(id)) {
+            throw new NoSuchFileException(id);
+        }
+        return Backup.parse(Files.readAllBytes(directory.resolve(id + Backup.MANIFEST)));
+    }
+
+    @Override
+    public byte[] read(Backup backup, long offset) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(file(backup).toFile(), "r")) {
+            byte[] chunk = new byte[(int) Math.max(0, Math.min(CHUNK_BYTES, file.length() - offset))];
+            file.seek(offset);
+            file.readFully(chunk);
+            return chunk;
+        }
+    }
+
+    @Override
+    public void delete(Backup backup) throws IOException {
+        Files.deleteIfExists(directory.resolve(backup.id() + Backup.MANIFEST));
+        Files.deleteIfExists(file(backup));
+    }
+}

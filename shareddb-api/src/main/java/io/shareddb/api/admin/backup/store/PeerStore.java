@@ -1,0 +1,59 @@
+package io.shareddb.api.admin.backup.store;
+
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.log.NodeId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+
+/** The directory of another node. It answers the routes of backups for itself alone if they have {@link #HERE}. */
+public record PeerStore(String name, NodeId node, NodeRequests nodes) implements BackupStore {
+    /** Name of the parameter. */
+    public static final String HERE = "here";
+
+    private static final Caller CLUSTER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
+
+    @Override
+    public List<Backup> list() throws IOException {
+        return List.of(ClusterJson.mapper().readValue(ask("GET", "", Map.of(HERE, "true")), Backup[].class));
+    }
+
+    @Override
+    public Backup manifest(String id) throws IOException {
+        return Backup.parse(ask("GET", "/" + id, Map.of(HERE, "true")));
+    }
+
+    @Override
+    public byte[] read(Backup backup, long offset) throws IOException {
+        return ask(
+                "GET",
+                "/" + backup.id() + "/file",
+                Map.of(HERE, "true", ForwardedRequest.RANGE, "bytes=" + offset + "-"));
+    }
+
+    @Override
+    public void delete(Backup backup) throws IOException {
+        ask("DELETE", "/" + backup.id(), Map.of(HERE, "true"));
+    }
+
+    private byte[] ask(String method, String path, Map<String, String> query) throws IOException {
+        try {
+            ForwardedResponse answer = nodes.send(
+                            node, new ForwardedRequest(method, "/v1/backups" + path, query, CLUSTER, new byte[0]))
+                    .toCompletableFuture()
+                    .join();
+            if (answer.status() >= 300) {
+                throw new IOException(name + ": " + answer.json().path("detail").asText());
+            }
+            return answer.body();
+        } catch (CompletionException e) {
+            throw new IOException(name + " is unreachable", e);
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.shareddb.api.admin.backup.store;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.github.davidmoten.aws.lw.client.Client;
+import com.github.davidmoten.aws.lw.client.HttpMethod;
+import com.github.davidmoten.aws.lw.client.Request;
+import com.github.davidmoten.aws.lw.client.xml.XmlElement;
+import io.shareddb.engine.mysql.dump.Workspace;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Backups in a bucket of S3 or of a compatible server, addressed by path. Thread-safe. */
+public final class S3Store implements BackupStore {
+    private static final Logger log = LoggerFactory.getLogger(S3Store.class);
+    private static final int CHUNK_BYTES = 2 << 20;
+    private static final int MIN_PART_BYTES = 5 << 20;
+    private static final int MAX_PARTS = 10_000;
+
+    /** A part is in memory twice while it is sent. */
+    private static final long MAX_PART_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+    private final Bucket bucket;
+    private final Client client;
+    private volatile Map<String, Backup> listed = Map.of(); // by key and version
+
+    /**
+     * Where the bucket is.
+     *
+     * @param prefix of all keys; empty, or with a slash at its end
+     * @param endpoint the server's URL, with a slash at its end
+     */
+    public record Bucket(
+            String name, String prefix, String endpoint, String region, String accessKey, String secretKey) {
+        @Override
+        public String toString() {
+            return "s3://" + name + "/" + prefix;
+        }
+    }
+
+    /** Connects when it is asked. */
+    public S3Store(Bucket bucket) {
+        this.bucket = bucket;
+        this.client = Client.s3()
+                .region(bucket.region())
+                .accessKey(bucket.accessKey())
+                .secretKey(bucket.secretKey())
+                .baseUrlFactory((service, region) -> bucket.endpoint())
+                .connectTimeout(3, TimeUnit.SECONDS)
+                .readTimeout(2, TimeUnit.MINUTES)
+                .retryMaxAttempts(3)
+                .build();
+    }
+
+    @Override
+    public String name() {
+        return bucket.toString();
+    }
+
+    /** Uploads the file, then its manifest. */
+    public void add(Backup backup, Path file, Workspace workspace) throws IOException {
+        long partBytes = Math.max(MIN_PART_BYTES, backup.bytes() / MAX_PARTS + 1);
+        if (partBytes > MAX_PART_BYTES) {
+            throw new IOException(
+                    "uploading a file of this size to S3 requires a heap of " + ((partBytes * 8) >> 20) + " MB");
+        }
+        String upload = call(() -> object(backup.file())
+                .query("uploads")
+                .method(HttpMethod.POST)
+                .responseAsXml()
+                .content("UploadId"));
+        Supplier<Request> request = () -> object(backup.file()).query("uploadId", upload);
+        try (InputStream in = Files.newInputStream(file)) {
+            StringBuilder parts = new StringBuilder("<CompleteMultipartUpload>");
+            for (long at = 0; at < backup.bytes(); at += partBytes) {
+                workspace.report("Uploading to " + name());
+                byte[] part = new byte[(int) Math.min(partBytes, backup.bytes() - at)];
+                new DataInputStream(in).readFully(part);
+                String number = String.valueOf(at / partBytes + 1);
+                String tag = call(() -> request.get()
+                        .query("partNumber", number)
+                        .method(HttpMethod.PUT)
+                        .requestBody(part)
+                        .responseExpectStatusCode(200)
+                        .firstHeader("ETag")
+                        .orElseThrow());
+                parts.append("<Part><PartNumber>" + number + "</PartNumber><ETag>" + tag + "</ETag></Part>");
+            }
+            String answer = call(() -> request.get()
+                    .method(HttpMethod.POST)
+                    .header("Content-Type", "application/xml")
+                    .requestBody(parts + "</CompleteMultipartUpload>")
+                    .responseAsUtf8());
+            if (answer.contains("<Error>")) { // S3 has sent 200 before it knew
+                throw new IOException(name() + ": " + answer);
+            }
+        } catch (IOException e) {
+            abort(request.get(), e);
+            throw e;
+        }
+        update(backup);
+    }
+
+    private static void abort(Request upload, IOException cause) {
+        try {
+            upload.method(HttpMethod.DELETE).execute();
+        } catch (RuntimeException e) {
+            cause.addSuppressed(e);
+        }
+    }
+
+    /** Replaces the manifest. */
+    public void update(Backup backup) throws IOException {
+        byte[] json = backup.toJson();
+        call(() -> object(backup.id() + Backup.MANIFEST)
+                .method(HttpMethod.PUT)
+                .requestBody(json)
+                .responseAsBytes());
+    }
+
+    @Override
+    public List<Backup> list() throws IOException {
+        Map<String, Backup> all = new HashMap<>();
+        String token = "";
+        do {
+            Request request = client.path(bucket.name())
+                    .query("list-type", "2")
+                    .query("prefix", bucket.prefix() + "b-")
+                    .readTimeout(3, TimeUnit.SECONDS)
+                    .retryMaxAttempts(1);
+            XmlElement page =
+                    call((token.isEmpty() ? request : request.query("continuation-token", token))::responseAsXml);
+            for (XmlElement object : page.childrenWithName("Contents")) {
+                addIfManifest(object, all);
+            }
+            token = text(page, "NextContinuationToken");
+        } while (!token.isEmpty());
+        listed = all;
+        return List.copyOf(all.values());
+    }
+
+    private void addIfManifest(XmlElement object, Map<String, Backup> all) throws IOException {
+        String id = text(object, "Key").substring(bucket.prefix().length()).replace(Backup.MANIFEST, "");
+        String version = id + text(object, "ETag") + text(object, "LastModified");
+        if (Backup.isId(id)) {
+            try {
+                Backup known = listed.get(version);
+                all.put(version, known == null ? manifest(id).withoutTables() : known);
+            } catch (JsonProcessingException e) {
+                log.warn("skipping the unreadable backup manifest {}{}: {}", name(), id, e.getOriginalMessage());
+            }
+        }
+    }
+
+    private static String text(XmlElement parent, String child) {
+        return parent.childrenWithName(child).stream()
+                .map(element -> element.content())
+                .findFirst()
+                .orElse("");
+    }
+
+    @Override
+    public Backup manifest(String id) throws IOException {
+        return Backup.parse(call(object(id + Backup.MANIFEST)::responseAsBytes));
+    }
+
+    @Override
+    public byte[] read(Backup backup, long offset) throws IOException {
+        long last = Math.min(backup.bytes(), offset + CHUNK_BYTES) - 1;
+        return call(object(backup.file()).header("Range", "bytes=" + offset + "-" + last)::responseAsBytes);
+    }
+
+    @Override
+    public void delete(Backup backup) throws IOException {
+        call(object(backup.id() + Backup.MANIFEST).method(HttpMethod.DELETE)::responseAsBytes);
+        call(object(backup.file()).method(HttpMethod.DELETE)::responseAsBytes);
+    }
+
+    private Request object(String file) {
+        return client.path(bucket.name(), bucket.prefix() + file);
+    }
+
+    private <T> T call(Supplier<T> request) throws IOException {
+        try {
+            return request.get();
+        } catch (RuntimeException e) {
+            throw new IOException(
+                    name() + ": " + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+        }
+    }
+}

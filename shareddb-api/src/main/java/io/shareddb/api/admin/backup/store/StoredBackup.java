@@ -1,0 +1,87 @@
+package io.shareddb.api.admin.backup.store;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.engine.mysql.dump.BulkInputStream;
+import io.shareddb.engine.mysql.dump.DumpException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/**
+ * A backup and the places that have it.
+ *
+ * @param backup without its tables
+ * @param stores at least one, the nearest first
+ */
+public record StoredBackup(Backup backup, List<BackupStore> stores) {
+    private static final int ROUNDS = 3;
+
+    private interface Question<T> {
+        T ask(BackupStore store) throws IOException;
+    }
+
+    /** With its tables. */
+    public Backup manifest() throws IOException {
+        return firstAnswer(store -> store.manifest(backup.id()));
+    }
+
+    /** As the API shows it. */
+    public ObjectNode view() {
+        return ClusterJson.mapper()
+                .<ObjectNode>valueToTree(backup)
+                .putPOJO("locations", stores.stream().map(BackupStore::name).toList());
+    }
+
+    public void delete() throws IOException {
+        for (BackupStore store : stores) {
+            store.delete(backup);
+        }
+    }
+
+    /** The bytes of the file from {@code from} to before {@code to}; {@code reached} hears offsets. Holds nothing. */
+    public InputStream open(long from, long to, LongConsumer reached) {
+        return new BulkInputStream() {
+            private ByteBuffer chunk = ByteBuffer.allocate(0);
+            private long at = from;
+
+            @Override
+            protected int readSome(byte[] into, int offset, int length) throws IOException {
+                if (at >= to) {
+                    return -1;
+                }
+                if (!chunk.hasRemaining()) {
+                    chunk = firstAnswer(store -> chunk(store, at));
+                    reached.accept(at);
+                }
+                int some = (int) Math.min(to - at, Math.min(length, chunk.remaining()));
+                chunk.get(into, offset, some);
+                at += some;
+                return some;
+            }
+        };
+    }
+
+    private ByteBuffer chunk(BackupStore store, long offset) throws IOException {
+        byte[] bytes = store.read(backup, offset);
+        if (bytes.length == 0) {
+            throw new DumpException(
+                    backup.file() + " is truncated: it has " + offset + " of " + backup.bytes() + " bytes");
+        }
+        return ByteBuffer.wrap(bytes);
+    }
+
+    private <T> T firstAnswer(Question<T> question) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return question.ask(stores.get((attempt - 1) % stores.size()));
+            } catch (IOException e) {
+                if (attempt == ROUNDS * stores.size()) {
+                    throw e;
+                }
+            }
+        }
+    }
+}

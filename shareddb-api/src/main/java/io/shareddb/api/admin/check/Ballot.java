@@ -1,0 +1,69 @@
+package io.shareddb.api.admin.check;
+
+import io.shareddb.engine.mysql.check.Fingerprint;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * What each node holds of one object.
+ *
+ * @param votes by node
+ */
+record Ballot(Map<String, Fingerprint> votes) {
+    /** Why some node could not read it. */
+    Optional<String> error() {
+        return votes.entrySet().stream()
+                .filter(vote -> !vote.getValue().error().isEmpty())
+                .map(vote -> vote.getKey() + ": " + vote.getValue().error())
+                .findFirst();
+    }
+
+    boolean unanimous() {
+        return error().isEmpty() && !differs(vote -> vote);
+    }
+
+    /** In what the nodes differ. */
+    String aspect() {
+        if (differs(Fingerprint::exists)) {
+            return "existence";
+        }
+        return differs(Fingerprint::definition) ? "definition" : "rows";
+    }
+
+    private boolean differs(Function<Fingerprint, Object> part) {
+        return votes.values().stream().map(part).distinct().count() > 1;
+    }
+
+    boolean transactional() {
+        return votes.values().stream().filter(Fingerprint::exists).allMatch(Fingerprint::transactional);
+    }
+
+    long rows() {
+        return votes.values().stream()
+                .mapToLong(vote -> vote.content().rows())
+                .max()
+                .orElse(0);
+    }
+
+    /** Whether all that a consistent read does not cover is on each node as it was in an earlier round. */
+    boolean confirms(Ballot earlier) {
+        Function<Fingerprint, Object> uncovered = vote -> vote.transactional() ? vote.definition() : vote;
+        return error().isEmpty()
+                && votes.entrySet().stream().allMatch(vote -> {
+                    Fingerprint before = earlier.votes.get(vote.getKey());
+                    return before != null && uncovered.apply(before).equals(uncovered.apply(vote.getValue()));
+                });
+    }
+
+    /** The nodes that agree, if they are more than half of {@code electorate}; else none. */
+    List<String> majority(int electorate) {
+        return votes.entrySet().stream()
+                .filter(vote -> Collections.frequency(votes.values(), vote.getValue()) > electorate / 2)
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+}

@@ -1,0 +1,137 @@
+package io.shareddb.api.admin.check;
+
+import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.cluster.peer.NodeState;
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.OperationException;
+import io.shareddb.engine.mysql.check.ReadView;
+import io.shareddb.log.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** One node's part in one round of a check. Its steps run on a worker of its own. Thread-safe. */
+final class CheckSession implements AutoCloseable {
+    private static final Duration ABANDONED = Duration.ofSeconds(60);
+    private static final int POLL_MILLIS = 200;
+
+    private final String id;
+    private final CheckedEngine engine;
+    private final ManagementService service;
+    private final @Nullable NodeId leader;
+    private final ExecutorService worker;
+    private volatile long askedNanos = System.nanoTime();
+    private volatile @Nullable ReadView view;
+    private int number; // guarded by this
+    private Future<Object> result = new CompletableFuture<>(); // guarded by this
+
+    CheckSession(String id, CheckedEngine engine, ManagementService service) {
+        this.id = id;
+        this.engine = engine;
+        this.service = service;
+        this.leader = service.status().leader();
+        this.worker = Executors.newSingleThreadExecutor(task -> {
+            Thread thread = new Thread(task, service.member().name() + "-check");
+            thread.setDaemon(true);
+            return thread;
+        });
+    }
+
+    String id() {
+        return id;
+    }
+
+    CheckedEngine engine() {
+        return engine;
+    }
+
+    ReadView view() {
+        ReadView connected = view;
+        if (connected == null) {
+            throw new OperationException("the node has lost its part of this self-check, possibly by a restart");
+        }
+        return connected;
+    }
+
+    ReadView connect() throws IOException {
+        ReadView opened =
+                new ReadView(engine.process().family(), engine.process().access());
+        view = opened;
+        if (worker.isShutdown()) {
+            opened.close();
+        }
+        return opened;
+    }
+
+    /** Starts {@code step}, unless it was started under this number before. */
+    synchronized Future<Object> submit(int stepNumber, Step step) {
+        if (stepNumber > number) {
+            number = stepNumber;
+            result = worker.submit(() -> step.run(this));
+        }
+        return result;
+    }
+
+    void keepAlive() {
+        askedNanos = System.nanoTime();
+    }
+
+    /** False if the coordinator is gone, or if the node's role has changed under the read. */
+    boolean valid() {
+        return System.nanoTime() - askedNanos < ABANDONED.toNanos()
+                && (view == null
+                        || (serves() && Objects.equals(leader, service.status().leader())));
+    }
+
+    void requireLeading() {
+        if (service.status().state() != NodeState.LEADING) {
+            throw new OperationException("the node is no longer the leader");
+        }
+    }
+
+    private boolean serves() {
+        NodeState state = service.status().state();
+        return state == NodeState.FOLLOWING || state == NodeState.LEADING;
+    }
+
+    void yieldToWaiters() {
+        Optional.ofNullable(view).ifPresent(ReadView::yieldToWaiters);
+    }
+
+    /** Outlasts the session: the node must keep to its donors even if the coordinator dies. */
+    void reseed(Set<String> donors) throws InterruptedException, ExecutionException, TimeoutException {
+        engine.restrictDonors().accept(donors);
+        try {
+            service.reseed("the self-check found that the node's data differs from the majority")
+                    .toCompletableFuture()
+                    .get(ABANDONED.toSeconds(), TimeUnit.SECONDS);
+            while (!serves()) {
+                NodeStatus status = service.status();
+                if (Set.of(NodeState.STOPPED, NodeState.FAILED, NodeState.DRAINING)
+                        .contains(status.state())) {
+                    throw new OperationException("the node is " + status.state() + ": " + status.reason());
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        } finally {
+            engine.restrictDonors().accept(Set.of());
+        }
+    }
+
+    @Override
+    public void close() {
+        worker.shutdown(); // no interrupt: it may be reading the log
+        engine.gate().open();
+        Optional.ofNullable(view).ifPresent(ReadView::close);
+    }
+}

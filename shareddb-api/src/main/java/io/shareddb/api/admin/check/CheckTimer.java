@@ -1,0 +1,126 @@
+package io.shareddb.api.admin.check;
+
+import io.shareddb.api.admin.monitor.ClusterEvent;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.operation.Operation;
+import io.shareddb.api.admin.operation.OperationRegistry;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts scheduled checks on the leader, and watches this node's part in any check. Thread-safe. */
+public final class CheckTimer implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(CheckTimer.class);
+    private static final int THREADS = 2; // one may be busy with a check
+    private static final int WATCH_MILLIS = 250;
+    private static final int SCHEDULE_MILLIS = 2000;
+
+    private final SelfCheck check;
+    private final Supplier<CheckSchedule> schedule;
+    private final ClusterMonitor monitor;
+    private final OperationRegistry operations;
+    private final Clock clock;
+    private final ScheduledExecutorService threads;
+
+    /** Starts its threads. */
+    public CheckTimer(
+            SelfCheck check,
+            Supplier<CheckSchedule> schedule,
+            ClusterMonitor monitor,
+            OperationRegistry operations,
+            Clock clock) {
+        this.check = check;
+        this.schedule = schedule;
+        this.monitor = monitor;
+        this.operations = operations;
+        this.clock = clock;
+        threads = Executors.newScheduledThreadPool(THREADS, task -> {
+            Thread named = new Thread(task, monitor.own().name() + "-check-timer");
+            named.setDaemon(true);
+            return named;
+        });
+        every(WATCH_MILLIS, check.participant()::watch);
+        every(SCHEDULE_MILLIS, this::startIfDue);
+        DefinitionCheck definitions = new DefinitionCheck(check);
+        every(SCHEDULE_MILLIS, () -> checkDefinitions(definitions));
+    }
+
+    private void every(int millis, Runnable task) {
+        Runnable guarded = () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                log.debug("cannot start the scheduled self-check, retrying: {}", e.toString());
+            }
+        };
+        var unused = threads.scheduleWithFixedDelay(guarded, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private void startIfDue() {
+        CheckSchedule now = schedule.get();
+        if (mayStart() && now.interval().filter(this::hasPassed).isPresent()) {
+            start("Scheduled self-check", now.repair());
+        }
+    }
+
+    /** A repair needs a node that is sound in everything, which only a full check finds. */
+    private void checkDefinitions(DefinitionCheck definitions) {
+        CheckSchedule now = schedule.get();
+        if (definitions.look(now.ddlDelay().filter(delay -> mayStart())) && now.repair()) {
+            start("Self-check with repair", true);
+        }
+    }
+
+    /** A former leader may still coordinate a repair. */
+    private boolean mayStart() {
+        return monitor.node(monitor.own().id().value())
+                        .filter(node -> node.role().equals("leader"))
+                        .isPresent()
+                && check.preview(false).allowed()
+                && !monitor.runsElsewhere(SelfCheck.KIND);
+    }
+
+    private void start(String title, boolean repair) {
+        operations.start(
+                new OperationRegistry.Order(
+                        SelfCheck.KIND, title, null, Round.COORDINATOR.name(), Optional.empty(), null),
+                progress -> check.run(repair, progress));
+    }
+
+    /**
+     * Counts from the last check, or else from the oldest event. Events survive restarts and changes of leader.
+     * Operations count too, because a cancelled check leaves no event.
+     */
+    private boolean hasPassed(Duration interval) {
+        List<ClusterEvent> events = monitor.events(Integer.MAX_VALUE, Optional.empty());
+        if (events.isEmpty()) {
+            return false;
+        }
+        ClusterEvent last = events.stream()
+                .filter(event -> event.kind().equals(SelfCheck.KIND))
+                .filter(event -> !event.text().startsWith(DefinitionCheck.TITLE))
+                .findFirst()
+                .orElse(events.get(events.size() - 1));
+        Stream<String> starts = monitor.operations().stream()
+                .filter(operation -> operation.kind().equals(SelfCheck.KIND))
+                .map(Operation::startedAt);
+        return Stream.concat(Stream.of(last.at()), starts)
+                .map(Instant::parse)
+                .allMatch(clock.instant().minus(interval)::isAfter);
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        check.participant().close();
+    }
+}

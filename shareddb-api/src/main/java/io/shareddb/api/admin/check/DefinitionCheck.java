@@ -1,0 +1,82 @@
+package io.shareddb.api.admin.check;
+
+import io.shareddb.api.admin.ProblemException;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares what schema changes have touched, soon after them. Each engine executes their text itself, and no proxy sees
+ * what routines and events execute. Tells nobody while all is equal. One thread; blocks.
+ */
+final class DefinitionCheck {
+    /** How the titles of its events begin. */
+    static final String TITLE = "The self-check after schema changes";
+
+    private static final Logger log = LoggerFactory.getLogger(DefinitionCheck.class);
+    private static final int ATTEMPTS = 3;
+
+    /** A check is followed by a pause of this many times its duration. */
+    private static final int PAUSE_FACTOR = 4;
+
+    private final SelfCheck check;
+    private long waitsSinceNanos = System.nanoTime();
+    private long pauseEndNanos = waitsSinceNanos;
+    private int attempts;
+
+    DefinitionCheck(SelfCheck check) {
+        this.check = check;
+    }
+
+    /**
+     * Compares if that is due, and returns whether something differs.
+     *
+     * @param delay for which changes are collected; empty while this node must not start a check
+     */
+    boolean look(Optional<Duration> delay) {
+        check.unchecked().ifPresent(UncheckedDefinitions::save);
+        Optional<UncheckedDefinitions.Batch> batch = check.unchecked().flatMap(UncheckedDefinitions::batch);
+        long now = System.nanoTime();
+        if (batch.isEmpty() || delay.isEmpty()) {
+            waitsSinceNanos = now;
+            attempts = 0;
+            return false;
+        }
+        if (now - waitsSinceNanos < delay.get().toNanos() || now - pauseEndNanos < 0) {
+            return false;
+        }
+        try {
+            return compare(batch.get());
+        } catch (InterruptedException e) {
+            return false; // a full check takes its place, or the node stops
+        } finally {
+            waitsSinceNanos = System.nanoTime();
+            pauseEndNanos = waitsSinceNanos + (waitsSinceNanos - now) * PAUSE_FACTOR;
+        }
+    }
+
+    private boolean compare(UncheckedDefinitions.Batch batch) throws InterruptedException {
+        attempts++;
+        CheckReport report;
+        try {
+            report = check.compareInBackground(batch.scope());
+        } catch (ProblemException e) {
+            if (attempts == ATTEMPTS) {
+                check.failed(TITLE, e);
+            }
+            return false;
+        }
+        if (report.outcome().equals("incomplete") && attempts < ATTEMPTS) {
+            return false;
+        }
+        if (report.outcome().equals("equal")) {
+            log.info("self-check after schema changes finished: {}", report.summary());
+        } else {
+            check.publish(TITLE, report);
+        }
+        attempts = 0;
+        check.markChecked(batch.seq());
+        return !report.differences().isEmpty();
+    }
+}

@@ -1,0 +1,110 @@
+package io.shareddb.api.admin.check;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.shareddb.engine.mysql.check.Buckets;
+import io.shareddb.engine.mysql.check.DatabaseObject;
+import io.shareddb.engine.mysql.check.Fingerprint.Checksum;
+import io.shareddb.engine.mysql.check.RowSample;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the rows in which a table differs, by dividing the buckets that differ until they are single keys. Stateless.
+ */
+final class RowSearch {
+    private static final int MAX_ROWS = 20;
+    private static final int MAX_COLUMNS = 16;
+    private static final int BITS_PER_PASS = 8;
+    private static final int LISTED_KEYS = 5000;
+
+    private RowSearch() {}
+
+    /** Some rows that differ, and whether there are others. */
+    record Found(List<CheckReport.Row> rows, boolean more) {}
+
+    /** @param tableRows the most that any node has */
+    static Found in(Round round, DatabaseObject table, long tableRows)
+            throws Round.NodeException, InterruptedException {
+        Buckets part = Buckets.ALL;
+        Map<String, Map<Long, Checksum>> sums = Map.of();
+        boolean more = false;
+        for (long rows = tableRows; part.bits() < Long.SIZE; rows = rowsIn(part, sums.values())) {
+            int bits = rows <= LISTED_KEYS ? Long.SIZE : part.bits() + BITS_PER_PASS;
+            sums = round.askAll(new Step.Checksums(table, part, bits), new TypeReference<>() {});
+            List<Long> differing = differing(sums.values());
+            more |= differing.size() > MAX_ROWS;
+            part = new Buckets(bits, differing.stream().limit(MAX_ROWS).collect(Collectors.toSet()));
+        }
+        Map<String, Map<Long, RowSample>> samples =
+                round.askAll(new Step.Samples(table, part), new TypeReference<>() {});
+        List<CheckReport.Row> rows = new ArrayList<>();
+        for (long keyHash : part.prefixes()) {
+            row(keyHash, samples, sums).ifPresent(rows::add);
+        }
+        rows.sort(Comparator.comparing(row -> row.key().toString()));
+        return new Found(rows, more);
+    }
+
+    private static long rowsIn(Buckets part, Collection<Map<Long, Checksum>> nodes) {
+        return nodes.stream()
+                .mapToLong(sums -> part.prefixes().stream()
+                        .mapToLong(prefix ->
+                                sums.getOrDefault(prefix, Checksum.EMPTY).rows())
+                        .sum())
+                .max()
+                .orElse(0);
+    }
+
+    /** The keys whose values are not the same in all maps. */
+    private static <K> List<K> differing(Collection<? extends Map<K, ?>> maps) {
+        return maps.stream()
+                .flatMap(map -> map.keySet().stream())
+                .distinct()
+                .filter(key -> maps.stream()
+                                .map(map -> Optional.ofNullable(map.get(key)))
+                                .distinct()
+                                .count()
+                        > 1)
+                .toList();
+    }
+
+    private static Optional<CheckReport.Row> row(
+            long keyHash, Map<String, Map<Long, RowSample>> samples, Map<String, Map<Long, Checksum>> sums) {
+        List<RowSample> present = samples.values().stream()
+                .flatMap(rows -> Stream.ofNullable(rows.get(keyHash)))
+                .toList();
+        List<String> columns = differing(present.stream().map(RowSample::values).toList());
+        List<CheckReport.Version> versions = new ArrayList<>();
+        samples.forEach((node, rows) -> {
+            RowSample sample = rows.get(keyHash);
+            long count = sums.getOrDefault(node, Map.of())
+                    .getOrDefault(keyHash, Checksum.EMPTY)
+                    .rows();
+            Map<String, @Nullable String> values = new LinkedHashMap<>();
+            if (sample != null) {
+                values = select(
+                        sample.values(), columns.isEmpty() ? sample.values().keySet() : columns);
+            }
+            versions.add(new CheckReport.Version(node, count, values));
+        });
+        return present.stream()
+                .findFirst()
+                .map(sample ->
+                        new CheckReport.Row(select(sample.key(), sample.key().keySet()), versions));
+    }
+
+    private static Map<String, @Nullable String> select(
+            Map<String, @Nullable String> values, Collection<String> columns) {
+        Map<String, @Nullable String> selected = new LinkedHashMap<>();
+        columns.stream().limit(MAX_COLUMNS).forEach(column -> selected.put(column, values.get(column)));
+        return selected;
+    }
+}

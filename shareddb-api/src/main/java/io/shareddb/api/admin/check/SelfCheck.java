@@ -1,0 +1,234 @@
+package io.shareddb.api.admin.check;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import io.shareddb.api.admin.Preview;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.cluster.ClusterChanges;
+import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.monitor.ClusterEvent;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.monitor.ClusterView;
+import io.shareddb.api.admin.monitor.NodeView;
+import io.shareddb.api.admin.operation.Progress;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.cluster.member.StateException;
+import io.shareddb.cluster.member.StateStore;
+import io.shareddb.log.io.FailureText;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Coordinates checks and repairs, and keeps the last report. Thread-safe. */
+public final class SelfCheck {
+    /** The kind of its operations and events. */
+    public static final String KIND = ClusterEvent.CHECK;
+
+    private static final Logger log = LoggerFactory.getLogger(SelfCheck.class);
+    private static final String TITLE = "The self-check";
+    private static final Duration SETTLES = Duration.ofSeconds(30);
+
+    private final ClusterMonitor monitor;
+    private final ClusterChanges changes;
+    private final NodeRequests nodes;
+    private final Participant participant;
+    private final StateStore store;
+    private final Clock clock;
+    private final Supplier<Optional<CheckedEngine>> engine;
+    private final CheckTurn turn = new CheckTurn();
+
+    /**
+     * Nothing runs yet.
+     *
+     * @param engine empty on a witness, and until the node has joined
+     * @param store keeps the report
+     */
+    public SelfCheck(
+            ManagementService service,
+            Supplier<Optional<CheckedEngine>> engine,
+            ClusterMonitor monitor,
+            NodeRequests nodes,
+            StateStore store,
+            Clock clock) {
+        this.engine = engine;
+        this.monitor = monitor;
+        this.changes = new ClusterChanges(service, monitor);
+        this.nodes = nodes;
+        this.participant = new Participant(engine, service);
+        this.store = store;
+        this.clock = clock;
+    }
+
+    public Participant participant() {
+        return participant;
+    }
+
+    public Preview preview(boolean repair) {
+        Preview.Builder checks = new Preview.Builder();
+        long serving = Comparison.withData(monitor.view()).stream()
+                .filter(NodeView::healthy)
+                .count();
+        if (turn.isTaken()) {
+            return checks.error("A self-check is already running.").build();
+        }
+        if (serving < 2) {
+            return checks.error("A self-check requires at least two healthy nodes with data.")
+                    .build();
+        }
+        checks.ok(serving + " nodes will read all their tables. Writes continue.");
+        return (repair ? checks.warn("Nodes that differ from the majority will be reseeded.") : checks).build();
+    }
+
+    /** Returns the result of the operation. Everybody may read that, so it has no names of tables and no values. */
+    public Map<String, String> run(boolean repair, Progress progress) throws Exception {
+        if (!turn.take()) {
+            throw new ProblemException(Problem.conflict("A self-check is already running."));
+        }
+        try {
+            Optional<UncheckedDefinitions.Batch> covered = unchecked().flatMap(UncheckedDefinitions::batch);
+            Comparison comparison = new Comparison(monitor.view(), CheckScope.EVERYTHING, this::round, progress);
+            CheckReport report = comparison.run(clock);
+            publish(TITLE, report);
+            if (covered.isPresent() && report.skipped().isEmpty()) {
+                markChecked(covered.get().seq());
+            }
+            if (repair && !report.differences().isEmpty()) {
+                report = repair(comparison, report, progress);
+                publish(TITLE, report);
+            }
+            return Map.of("outcome", report.outcome(), "summary", report.summary(), "endedAt", report.endedAt());
+        } catch (ProblemException | ExecutionException | TimeoutException e) {
+            failed(TITLE, e);
+            throw e;
+        } finally {
+            turn.release();
+        }
+    }
+
+    /** Is interrupted when somebody starts a check. */
+    CheckReport compareInBackground(CheckScope scope) throws InterruptedException {
+        turn.enterBackground();
+        try {
+            return new Comparison(monitor.view(), scope, this::round, Progress.NONE).run(clock);
+        } finally {
+            turn.leaveBackground();
+        }
+    }
+
+    Optional<UncheckedDefinitions> unchecked() {
+        return engine.get().map(CheckedEngine::unchecked);
+    }
+
+    /** A node that misses this compares again when it leads. */
+    void markChecked(long seq) {
+        unchecked().ifPresent(own -> own.checkedUpTo(seq));
+        Round.announceChecked(Comparison.withData(monitor.view()), nodes, seq);
+    }
+
+    void failed(String title, Exception e) {
+        monitor.happened(KIND, "warn", null, title + " failed", FailureText.of(e));
+    }
+
+    private Round round(List<NodeView> members) {
+        return new Round(members, nodes, participant);
+    }
+
+    private CheckReport repair(Comparison comparison, CheckReport found, Progress progress) throws Exception {
+        Optional<NodeView> successor = comparison.sound().stream()
+                .filter(node -> Boolean.TRUE.equals(node.votes()))
+                .findFirst();
+        if (successor.isEmpty()) {
+            return found.after(
+                    "different",
+                    "Not repaired: no voter agrees with the majority on every object.",
+                    List.of(),
+                    clock.instant());
+        }
+        progress.cancellable(false);
+        List<String> names = comparison.deviating().stream().map(NodeView::id).toList();
+        if (names.contains(String.valueOf(monitor.view().leader()))) {
+            changes.switchover(successor.get(), false, progress);
+        }
+        Step step = new Step.Repair(
+                comparison.sound().stream().map(NodeView::memberId).collect(Collectors.toSet()));
+        for (NodeView node : comparison.deviating()) {
+            progress.phase("Reseeding " + node.id());
+            awaitHealthy(found.nodes());
+            try (Round round = round(List.of(node))) {
+                round.askAll(step, new TypeReference<Boolean>() {});
+            } catch (Round.NodeException e) {
+                throw e.asProblem();
+            }
+        }
+        progress.cancellable(true);
+        CheckReport again =
+                new Comparison(awaitHealthy(found.nodes()), CheckScope.EVERYTHING, this::round, progress).run(clock);
+        Set<String> unverified =
+                again.skipped().stream().map(CheckReport.Skipped::name).collect(Collectors.toSet());
+        boolean verified = again.differences().isEmpty()
+                && again.nodes().containsAll(found.nodes())
+                && found.differences().stream().noneMatch(difference -> unverified.contains(difference.name()));
+        return found.after(
+                verified ? "repaired" : "different",
+                "Reseeded " + String.join(", ", names) + " and checked again. " + again.summary(),
+                names,
+                clock.instant());
+    }
+
+    /** This node learns with a delay how the others are. */
+    private ClusterView awaitHealthy(List<String> names) throws InterruptedException {
+        long began = System.nanoTime();
+        while (true) {
+            ClusterView now = monitor.view();
+            if (now.nodes().stream().allMatch(node -> node.serves() || !names.contains(node.id()))
+                    || System.nanoTime() - began > SETTLES.toNanos()) {
+                return now;
+            }
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
+    }
+
+    void publish(String title, CheckReport report) {
+        try {
+            store.write(KIND, ClusterJson.mapper().writeValueAsString(report));
+        } catch (IOException | StateException e) {
+            log.warn("cannot save the self-check report: {}", FailureText.of(e));
+        }
+        switch (report.outcome()) {
+            case "different" -> tell("error", title + " found differences", report);
+            case "incomplete" -> tell("warn", title + " could not compare everything", report);
+            case "repaired" -> tell("info", title + " repaired the differences", report);
+            default -> tell("info", title + " found no difference", report);
+        }
+    }
+
+    private void tell(String level, String what, CheckReport report) {
+        log.info("{}: {}", what, report.summary());
+        monitor.happened(KIND, level, null, what, report.summary());
+    }
+
+    /** Of the last check that this node coordinated. */
+    public Optional<CheckReport> lastReport() {
+        try {
+            Optional<String> json = store.read(KIND);
+            return json.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(ClusterJson.mapper().readValue(json.get(), CheckReport.class));
+        } catch (IOException | StateException e) {
+            log.warn("cannot read the self-check report: {}", FailureText.of(e));
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.shareddb.api.admin.check;
+
+import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.cluster.member.StateException;
+import io.shareddb.cluster.member.StateStore;
+import io.shareddb.engine.mysql.sql.DefinitionScope;
+import io.shareddb.log.archive.LoggedDefinition;
+import io.shareddb.log.io.FailureText;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What schema changes have touched since it was last compared. Every node keeps this list, because any may lead next.
+ * Thread-safe; only the constructor and {@link #save} block.
+ */
+public final class UncheckedDefinitions {
+    private static final Logger log = LoggerFactory.getLogger(UncheckedDefinitions.class);
+    private static final String DOCUMENT = "unchecked";
+    private static final int MAX_KEYS = 10_000;
+
+    private final StateStore store;
+    private final Map<String, Long> changes = new HashMap<>(); // guarded by this, as are all below
+    private long checkedSeq;
+    private boolean dirty;
+
+    /**
+     * What outlives the process.
+     *
+     * @param changes the last sequence number for each key of a {@link CheckScope}
+     */
+    record Saved(long checkedSeq, Map<String, Long> changes) {}
+
+    /** What is to be compared for all changes up to {@code seq}. */
+    record Batch(long seq, CheckScope scope) {}
+
+    /** Goes on with what {@code store} has. */
+    public UncheckedDefinitions(StateStore store) {
+        this.store = store;
+        try {
+            Optional<String> json = store.read(DOCUMENT);
+            if (json.isPresent()) {
+                Saved saved = ClusterJson.mapper().readValue(json.get(), Saved.class);
+                checkedSeq = saved.checkedSeq();
+                changes.putAll(saved.changes());
+            }
+        } catch (IOException | StateException e) {
+            log.warn("cannot read the list of unchecked schema changes; run a self-check: {}", e.toString());
+        }
+    }
+
+    /** The log has committed it, or reads it again after a restart. */
+    public synchronized void add(LoggedDefinition definition) {
+        if (definition.seq() <= checkedSeq) {
+            return;
+        }
+        for (String key : keys(DefinitionScope.of(definition.database(), definition.sql()))) {
+            changes.merge(changes.size() < MAX_KEYS ? key : CheckScope.ALL, definition.seq(), Math::max);
+            dirty = true;
+        }
+    }
+
+    private List<String> keys(DefinitionScope scope) {
+        List<String> definitions =
+                scope.tables().stream().map(CheckScope::definitionOf).toList();
+        List<String> rows = scope.tables().stream().map(CheckScope::rowsOf).toList();
+        return switch (scope.kind()) {
+            case NOTHING -> List.of();
+            case ACCOUNTS -> List.of("account");
+            case DATABASES -> List.of("database");
+            case TABLES -> definitions;
+            case ROWS -> rows;
+            case NAMES -> rows.stream().anyMatch(changes::containsKey) ? rows : definitions;
+        };
+    }
+
+    /** Empty if everything was compared. */
+    synchronized Optional<Batch> batch() {
+        return changes.values().stream()
+                .max(Long::compare)
+                .map(seq -> new Batch(seq, new CheckScope(changes.keySet())));
+    }
+
+    synchronized void checkedUpTo(long seq) {
+        checkedSeq = Math.max(checkedSeq, seq);
+        dirty |= changes.values().removeIf(changed -> changed <= seq);
+    }
+
+    /** Writes the list if it has changed. One thread. */
+    void save() {
+        Saved now;
+        synchronized (this) {
+            if (!dirty) {
+                return;
+            }
+            dirty = false;
+            now = new Saved(checkedSeq, Map.copyOf(changes));
+        }
+        try {
+            store.write(DOCUMENT, ClusterJson.mapper().writeValueAsString(now));
+        } catch (IOException | StateException e) {
+            log.warn("cannot save the list of unchecked schema changes: {}", FailureText.of(e));
+        }
+    }
+}

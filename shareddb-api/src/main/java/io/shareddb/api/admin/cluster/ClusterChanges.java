@@ -1,0 +1,212 @@
+package io.shareddb.api.admin.cluster;
+
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.monitor.NodeView;
+import io.shareddb.api.admin.operation.Progress;
+import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.peer.DrainRequest;
+import io.shareddb.cluster.peer.NodeState;
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.PeerReport;
+import io.shareddb.cluster.peer.RemoveRequest;
+import io.shareddb.cluster.peer.TransferRequest;
+import io.shareddb.cluster.peer.TransferResult;
+import io.shareddb.log.io.FailureText;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Changes of the cluster from their beginning to the moment at which one can see them. Thread-safe; blocks. */
+public final class ClusterChanges {
+    private static final Duration ANSWERS = Duration.ofSeconds(40);
+    private static final Duration TAKES_OVER = Duration.ofSeconds(30);
+
+    /** The node that is asked may learn late who leads. */
+    private static final Duration SETTLES = Duration.ofSeconds(2);
+
+    private static final long LOOK_MILLIS = 20;
+    private static final int ATTEMPTS = 3;
+
+    private final ManagementService service;
+    private final ClusterMonitor monitor;
+
+    public ClusterChanges(ManagementService service, ClusterMonitor monitor) {
+        this.service = service;
+        this.monitor = monitor;
+    }
+
+    /**
+     * Another node leads and takes writes.
+     *
+     * @param to null: whichever is best prepared
+     * @param force cut off what clients are at if they are at work without a break
+     */
+    public Map<String, String> switchover(@Nullable NodeView to, boolean force, Progress progress) throws Exception {
+        progress.cancellable(false);
+        String elected = "";
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) { // elections may interfere
+            progress.phase("Waiting for open transactions, then electing a new leader");
+            TransferResult result =
+                    await(service.transfer(new TransferRequest(to == null ? null : to.memberId(), force)));
+            elected = result.leader().value();
+            boolean wanted = to == null || to.memberId().equals(elected);
+            if (wanted && leads(elected, progress)) {
+                String leader = monitor.node(elected).map(NodeView::id).orElse(elected);
+                return Map.of("leader", leader);
+            }
+        }
+        throw new ProblemException(new Problem(
+                503,
+                "not-leading",
+                "Another node was elected",
+                "another node was elected in all " + ATTEMPTS + " attempts, most recently " + elected));
+    }
+
+    /** False if yet another node was elected meanwhile. */
+    private boolean leads(String elected, Progress progress) throws InterruptedException {
+        progress.phase(monitor.node(elected).map(NodeView::id).orElse(elected) + " is taking over");
+        long began = System.nanoTime();
+        long seen = began;
+        for (long now = began; now - began < TAKES_OVER.toNanos(); now = System.nanoTime()) {
+            String leader = monitor.view().leader();
+            String leaderId = leader == null
+                    ? null
+                    : monitor.node(leader).map(NodeView::memberId).orElse(null);
+            if (leaderId == null || leaderId.equals(elected)) {
+                seen = now;
+            } else if (now - seen > SETTLES.toNanos()) {
+                return false;
+            }
+            if (monitor.node(elected)
+                    .filter(node -> node.role().equals("leader"))
+                    .isPresent()) {
+                return true;
+            }
+            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        }
+        throw new ProblemException(new Problem(
+                503,
+                "not-leading",
+                "The new leader does not accept writes yet",
+                elected + " was elected, but still does not accept writes after " + TAKES_OVER.toSeconds() + " s"));
+    }
+
+    /** {@code node} leaves leadership to others, and does not lead any more. */
+    public Map<String, String> drain(NodeView node, Progress progress) throws Exception {
+        progress.cancellable(false);
+        progress.phase("Switching over to another node");
+        await(service.drain(new DrainRequest(node.memberId(), true)));
+        if (!node.kind().equals("witness") && !until(TAKES_OVER, () -> is(node, NodeState.DRAINING))) {
+            throw new ProblemException(new Problem(
+                    409,
+                    "not-drained",
+                    node.id() + " is not drained yet",
+                    monitor.node(node.id())
+                            .map(now -> now.state() + ": " + now.reason())
+                            .orElse("the node is no longer a member"),
+                    "The node hands over leadership as soon as another node can lead. Resume the node to"
+                            + " cancel the drain."));
+        }
+        return Map.of("node", node.id());
+    }
+
+    /** {@code node} may lead again. */
+    public void resume(NodeView node) throws Exception {
+        await(service.drain(new DrainRequest(node.memberId(), false)));
+        until(SETTLES, () -> !is(node, NodeState.DRAINING));
+    }
+
+    private boolean is(NodeView node, NodeState state) {
+        return monitor.node(node.memberId())
+                .filter(now -> now.state().equals(state.name()))
+                .isPresent();
+    }
+
+    /** {@code node}, which is this one, has a copy of another node's data and follows. */
+    public Map<String, String> reseed(NodeView node, String reason, Progress progress) throws Exception {
+        progress.cancellable(false);
+        await(service.reseed(reason));
+        while (true) { // the node tries again by itself until it has a copy
+            NodeStatus now = service.status();
+            if (now.state() == NodeState.FOLLOWING || now.state() == NodeState.LEADING) {
+                return Map.of("node", node.id());
+            }
+            progress.phase(now.reason());
+            if (now.copyPercent() != null) {
+                progress.percent(now.copyPercent());
+            }
+            TimeUnit.MILLISECONDS.sleep(10 * LOOK_MILLIS);
+        }
+    }
+
+    /** Who is at {@code address}; ends the request if that is no node. */
+    public PeerReport find(String address) throws Exception {
+        try {
+            return await(service.report(address));
+        } catch (IllegalArgumentException e) {
+            throw new ProblemException(
+                    Problem.badRequest("address: " + address + " (expected: " + e.getMessage() + ")"));
+        } catch (ExecutionException e) {
+            throw new ProblemException(new Problem(
+                    409,
+                    "no-node-there",
+                    "No node is reachable at " + address,
+                    FailureText.of(e),
+                    "Start Shared DB at that address with the same CLUSTER_SECRET and with DISCOVERY=wait."));
+        }
+    }
+
+    /** {@code added}, at {@code address}, is a member and has the data. */
+    public Map<String, String> add(String address, Member added, Progress progress) throws Exception {
+        progress.phase("Waiting for the node to join");
+        while (true) { // until somebody cancels it: the node tries by itself
+            Optional<NodeView> known = monitor.node(added.id().value());
+            if (known.isEmpty()) {
+                await(service.announce(address));
+            } else if (known.get().serves()) {
+                return Map.of("node", known.get().id());
+            } else {
+                progress.phase(
+                        known.get().reason().isEmpty()
+                                ? "The node is " + known.get().state()
+                                : known.get().id() + " is joining and reports: "
+                                        + known.get().reason());
+                Double percent = known.get().copyPercent();
+                if (percent != null) {
+                    progress.percent(percent);
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(10 * LOOK_MILLIS);
+        }
+    }
+
+    /** {@code node} is no member any more. */
+    public Map<String, String> remove(NodeView node, boolean force, Progress progress) throws Exception {
+        progress.cancellable(false);
+        progress.phase("Committing the membership change");
+        await(service.remove(new RemoveRequest(node.memberId(), force)));
+        return Map.of("node", node.id());
+    }
+
+    private static <T> T await(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(ANSWERS.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private static boolean until(Duration limit, BooleanSupplier condition) throws InterruptedException {
+        long began = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - began > limit.toNanos()) {
+                return false;
+            }
+            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+        }
+        return true;
+    }
+}

@@ -1,0 +1,73 @@
+package io.shareddb.api.admin.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.http.server.TimingsSource;
+import io.shareddb.cluster.member.ClusterJson;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.HdrHistogram.Histogram;
+
+/**
+ * What takes too long to be told once a second. Read from JSON of other nodes as well.
+ *
+ * @param stages where the time of a commit goes, in order; those that this node measured
+ * @param variables important ones of its engine; none while that does not answer
+ */
+public record NodeDetails(List<Stage> stages, Map<String, String> variables) {
+    private static final Map<String, String> NAMES = names();
+
+    public NodeDetails {
+        stages = List.copyOf(stages);
+        variables = new LinkedHashMap<>(variables);
+    }
+
+    /**
+     * A part of the way of a commit.
+     *
+     * @param name for people
+     * @param p50 milliseconds that half of the commits took at most
+     * @param p99 the same for 99 of 100
+     */
+    public record Stage(String name, double p50, double p99) {}
+
+    /** Tells it; may block for some seconds. */
+    @FunctionalInterface
+    public interface Source {
+        NodeDetails details();
+    }
+
+    /**
+     * Of a node.
+     *
+     * @param timings of {@link TimingsSource}, in microseconds
+     */
+    public static NodeDetails of(Map<String, Histogram> timings, Map<String, String> variables) {
+        List<Stage> stages = new ArrayList<>();
+        NAMES.forEach((key, name) -> {
+            Histogram measured = timings.get(key);
+            if (measured != null && measured.getTotalCount() > 0) {
+                stages.add(new Stage(
+                        name, measured.getValueAtPercentile(50) / 1000.0, measured.getValueAtPercentile(99) / 1000.0));
+            }
+        });
+        return new NodeDetails(stages, variables);
+    }
+
+    private static Map<String, String> names() {
+        Map<String, String> names = new LinkedHashMap<>();
+        names.put("capture_receive", "Read from the engine's binlog");
+        names.put("capture_queue", "Waiting for earlier transactions");
+        names.put("log_write", "Written to the Raft log and sent to followers");
+        names.put("log_sync", "Synced to this node's disk");
+        names.put("log_quorum", "Stored by a quorum");
+        names.put("capture_acknowledge", "Acknowledged to the engine");
+        names.put("proxy_gate", "Response held until the commit is replicated");
+        return names;
+    }
+
+    public static NodeDetails read(JsonNode json) {
+        return ClusterJson.mapper().convertValue(json, NodeDetails.class);
+    }
+}

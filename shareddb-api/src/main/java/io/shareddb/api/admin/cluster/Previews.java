@@ -1,0 +1,210 @@
+package io.shareddb.api.admin.cluster;
+
+import io.shareddb.api.admin.Preview;
+import io.shareddb.api.admin.monitor.ClusterView;
+import io.shareddb.api.admin.monitor.NodeView;
+import io.shareddb.cluster.peer.PeerReport;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What changes of the cluster would do, by how it is now. Stateless. */
+public final class Previews {
+    private static final String NO_LEADER = "The cluster has no leader.";
+
+    private Previews() {}
+
+    /** @param to null: whichever node is best prepared */
+    public static Preview switchover(ClusterView now, @Nullable NodeView to) {
+        Preview.Builder checks = new Preview.Builder();
+        String leader = now.leader();
+        if (leader == null) {
+            return checks.error(NO_LEADER).build();
+        }
+        if (to == null) {
+            Optional<NodeView> best = now.nodes().stream()
+                    .filter(node -> candidate(node) && !node.id().equals(leader))
+                    .findFirst();
+            return (best.isPresent()
+                            ? checks.ok("The most up-to-date node will take over from " + leader + ".")
+                            : checks.error("No other node can become the leader now."))
+                    .build();
+        }
+        if (to.id().equals(leader)) {
+            return checks.ok(leader + " is already the leader, so nothing will change.")
+                    .build();
+        }
+        if (!candidate(to)) {
+            return checks.error(to.id() + " cannot become the leader now: "
+                            + (Boolean.FALSE.equals(to.votes()) || to.kind().equals("witness")
+                                    ? "it is a " + to.kind()
+                                            + (to.kind().equals("full") ? " node that is not a voter yet" : "")
+                                    : to.serves()
+                                            ? "its disk does not accept writes"
+                                            : "it is " + to.state() + because(to))
+                            + ".")
+                    .build();
+        }
+        long behind = to.lagTransactions() == null ? 0 : to.lagTransactions();
+        if (behind == 0) {
+            checks.ok(to.id() + " has every committed transaction.");
+        } else {
+            checks.warn(String.format(
+                    Locale.ROOT, "%s is %,d transactions behind and will apply them first.", to.id(), behind));
+        }
+        return checks.ok("Clients stay connected. Their writes wait until " + to.id() + " has taken over.")
+                .warn("Sessions with temporary tables, user variables or locks on " + leader + " will be closed.")
+                .build();
+    }
+
+    /** @param found what answers at the address */
+    public static Preview add(ClusterView now, PeerReport found) {
+        Preview.Builder checks = new Preview.Builder();
+        String name = found.member().name();
+        if (now.leader() == null) {
+            return checks.error(NO_LEADER).build();
+        }
+        if (!found.clusterName().equals(now.name())) {
+            return checks.error(name + " is configured for the cluster " + found.clusterName() + " (CLUSTER_NAME).")
+                    .build();
+        }
+        if (found.agreed() != null) {
+            boolean here = now.nodes().stream()
+                    .anyMatch(node -> node.memberId().equals(found.member().id().value()));
+            return (here
+                            ? checks.ok(name + " is already a member.")
+                            : checks.error(name + " already belongs to another cluster."))
+                    .build();
+        }
+        if (found.found() != null && !found.found().content().nothing()) {
+            return checks.error(name + " contains data that would be lost. Start it with an empty engine.")
+                    .build();
+        }
+        return checks.ok(name + " is new and empty.")
+                .ok("The node will receive a copy of all data. Writes continue.")
+                .build();
+    }
+
+    public static Preview drain(ClusterView now, NodeView node) {
+        Preview.Builder checks = new Preview.Builder();
+        if (node.state().equals(NodeView.UNREACHABLE)) {
+            return checks.error(node.id() + " is unreachable" + because(node) + ".")
+                    .build();
+        }
+        if (node.state().equals("DRAINING")) {
+            return checks.ok(node.id() + " is already drained, so nothing will change.")
+                    .build();
+        }
+        List<NodeView> others = serving(now, node);
+        if (others.isEmpty()) {
+            checks.warn("No other node is serving clients.");
+        } else {
+            checks.ok(names(others) + (others.size() == 1 ? " serves" : " serve") + " clients.");
+        }
+        if (node.id().equals(now.leader())) {
+            if (others.stream().anyMatch(Previews::candidate)) {
+                checks.ok(node.id() + " is the leader, so another node will take over first.");
+            } else {
+                checks.warn(node.id() + " is the leader and remains so until another node can take over.");
+            }
+        }
+        return checks.ok(clients(node) + " connected. Load balancers that check /readyz will send no new clients.")
+                .build();
+    }
+
+    public static Preview remove(ClusterView now, NodeView node, boolean force) {
+        Preview.Builder checks = new Preview.Builder();
+        if (now.leader() == null) {
+            return checks.error(NO_LEADER).build();
+        }
+        boolean alive = !node.state().equals(NodeView.UNREACHABLE);
+        if (Boolean.TRUE.equals(node.votes())) {
+            int voters = now.quorum().voters() - 1;
+            int needed = voters / 2 + 1;
+            int left = now.quorum().alive() - (alive ? 1 : 0);
+            String text = String.format(
+                    Locale.ROOT,
+                    "%d voter%s left, of which %d %s reachable. The quorum is %d.",
+                    voters,
+                    voters == 1 ? " is" : "s are",
+                    left,
+                    left == 1 ? "is" : "are",
+                    needed);
+            if (left >= needed) {
+                if (left == needed) {
+                    checks.warn(text + " If one more voter fails, writes stop.");
+                } else {
+                    checks.ok(text);
+                }
+            } else if (force && voters > 0) {
+                checks.warn(text + " Writes stop until a quorum is reachable.");
+            } else {
+                checks.error(text);
+            }
+        } else {
+            checks.ok(node.id() + " is not a voter.");
+        }
+        if (node.id().equals(now.leader())) {
+            checks.warn(node.id() + " is the leader, so another node will take over first.");
+        }
+        if (alive) {
+            checks.warn(clients(node) + " connected and will lose access through this node.");
+        }
+        return checks.ok("The files of " + node.id() + " will not be deleted.").build();
+    }
+
+    public static Preview reseed(ClusterView now, NodeView node) {
+        Preview.Builder checks = new Preview.Builder();
+        if (node.id().equals(now.leader())) {
+            return checks.error(node.id() + " is the leader. Switch over first.")
+                    .build();
+        }
+        if (node.state().equals(NodeView.UNREACHABLE)) {
+            return checks.error(node.id() + " is unreachable" + because(node) + ".")
+                    .build();
+        }
+        if (node.kind().equals("witness")) {
+            return checks.error(node.id() + " is a witness and has no data.").build();
+        }
+        List<NodeView> others = serving(now, node);
+        if (others.isEmpty()) {
+            return checks.error("No other node can provide a snapshot.").build();
+        }
+        NodeView.Disk disk = others.get(0).disk();
+        Long bytes = disk == null ? null : disk.dataBytes();
+        return checks.ok((bytes == null ? "All data" : String.format(Locale.ROOT, "About %.1f GB", bytes / 1e9))
+                        + " will be copied from another node. Writes continue.")
+                .warn("During the reseed, " + node.id() + " serves no reads: " + clients(node) + " connected.")
+                .build();
+    }
+
+    private static boolean candidate(NodeView node) {
+        return node.healthy()
+                && Boolean.TRUE.equals(node.votes())
+                && node.kind().equals("full");
+    }
+
+    private static List<NodeView> serving(ClusterView now, NodeView but) {
+        return now.nodes().stream()
+                .filter(node -> node.serves()
+                        && !node.kind().equals("witness")
+                        && !node.id().equals(but.id()))
+                .toList();
+    }
+
+    private static String names(List<NodeView> nodes) {
+        List<String> names = nodes.stream().map(NodeView::id).toList();
+        int last = names.size() - 1;
+        return last == 0 ? names.get(0) : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
+    }
+
+    private static String clients(NodeView node) {
+        int clients = node.clients() == null ? 0 : node.clients();
+        return clients == 0 ? "No clients are" : clients == 1 ? "1 client is" : clients + " clients are";
+    }
+
+    private static String because(NodeView node) {
+        return node.reason().isEmpty() ? "" : " (" + node.reason() + ")";
+    }
+}

@@ -1,0 +1,509 @@
+package io.shareddb.api.admin.history;
+
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.history.Reversal.Conflict;
+import io.shareddb.engine.mysql.history.ExactChange;
+import io.shareddb.engine.mysql.history.LoggedRow;
+import io.shareddb.engine.mysql.history.RowKeys;
+import io.shareddb.protocol.binlog.row.ColumnTypeName;
+import io.shareddb.protocol.binlog.row.RowColumn;
+import io.shareddb.protocol.binlog.row.RowImage;
+import io.shareddb.protocol.binlog.row.RowValue;
+import io.shareddb.protocol.binlog.row.RowsEvent.Change;
+import io.shareddb.protocol.binlog.row.TableMapEvent;
+import io.shareddb.protocol.packet.ColumnType;
+import io.shareddb.protocol.wire.Bytes;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.sql.Connection;
+import java.sql.DataTruncation;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLIntegrityConstraintViolationException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.sql.Types;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table with rows that are reverted. One thread, within a transaction of the caller's.
+ *
+ * <p>Triggers must not run: what they did is among the changes that are reverted. So a table that has any is written
+ * with {@code BINLOG} statements. Others get plain SQL, which needs no further privilege.
+ */
+final class RevertedTable {
+    private static final int SHOWN_LENGTH = 1000;
+
+    /** Engines log the hidden columns of long unique keys and of indexes on expressions. */
+    private static final Pattern HIDDEN = Pattern.compile("DB_ROW_HASH_\\d+|!hidden!.*");
+
+    private static final Pattern ROUNDED = Pattern.compile("decimal|time|datetime|float|double");
+
+    private final Connection connection;
+    private final TableMapEvent table;
+    private final String sqlName;
+    private final List<Integer> written;
+    private final List<Integer> visible; // the written and the generated columns
+
+    private final CurrentTable current;
+    private final Function<String, ProblemException> refused;
+    private final Map<List<@Nullable Object>, Integer> planned = new HashMap<>(); // rows that the plan adds or removes
+
+    private RevertedTable(
+            Connection connection,
+            TableMapEvent table,
+            CurrentTable current,
+            Function<String, ProblemException> refused) {
+        this.current = current;
+        this.refused = refused;
+        this.connection = connection;
+        this.table = table;
+        this.sqlName = name(table.database()) + "." + name(table.table());
+        this.visible = IntStream.range(0, table.columns().size())
+                .filter(column -> !isHidden(table.columns().get(column).name(), current))
+                .boxed()
+                .toList();
+        this.written = visible.stream()
+                .filter(column -> !current.generated()
+                        .contains(table.columns().get(column).name()))
+                .toList();
+    }
+
+    private static boolean isHidden(String column, CurrentTable current) {
+        return HIDDEN.matcher(column).matches() && !current.columns().contains(column);
+    }
+
+    private static String name(String name) {
+        return "`" + name.replace("`", "``") + "`";
+    }
+
+    /**
+     * Compares the table with what it was.
+     *
+     * @param refused makes the error for a table whose rows cannot be reverted
+     */
+    static RevertedTable open(
+            Connection connection,
+            TableMapEvent table,
+            CurrentTable current,
+            Function<String, ProblemException> refused)
+            throws SQLException {
+        if (table.columns().stream().anyMatch(column -> column.name().isEmpty())) {
+            throw refused.apply("the engine's binlog contains no column names (binlog_row_metadata)");
+        }
+        List<String> then = table.columns().stream()
+                .map(RowColumn::name)
+                .filter(column -> !isHidden(column, current))
+                .toList();
+        boolean same = current.hasTriggers()
+                ? then.equals(current.columns())
+                : Set.copyOf(then).equals(Set.copyOf(current.columns()));
+        if (current.isVersioned()) {
+            throw refused.apply(table.name() + " is system-versioned; read its previous rows with FOR SYSTEM_TIME");
+        }
+        if (!same) {
+            throw refused.apply(table.name() + " no longer exists, or its columns have changed");
+        }
+        if (current.generated().containsAll(then)) {
+            throw refused.apply(table.name() + " has only generated columns");
+        }
+        if (table.columns().stream()
+                .anyMatch(column ->
+                        column.type() == ColumnType.SET && column.members().contains(""))) {
+            throw refused.apply(table.name() + " has a SET column with an empty label, whose values are ambiguous");
+        }
+        if (!current.transactional()) {
+            requireSamePrecision(table, current, refused);
+        }
+        return new RevertedTable(connection, table, current, refused);
+    }
+
+    /** Engines round numbers and times without an error, and a table without transactions would keep the result. */
+    private static void requireSamePrecision(
+            TableMapEvent table, CurrentTable current, Function<String, ProblemException> refused) {
+        for (RowColumn column : table.columns()) {
+            int position = current.columns().indexOf(column.name());
+            String then = ColumnTypeName.of(column).split(" ", 2)[0];
+            String now = position < 0 ? then : current.types().get(position).split(" ", 2)[0];
+            if (ROUNDED.matcher(then).lookingAt()
+                    && !then.equals(now)
+                    && !(then.matches("float|double") && now.startsWith(then))) {
+                throw refused.apply(table.name() + " is non-transactional, and its column " + column.name()
+                        + " has changed from " + then + " to " + now);
+            }
+        }
+    }
+
+    CurrentTable current() {
+        return current;
+    }
+
+    /**
+     * Finds the conflicts of one change without writing, and locks its row. The caller passes the changes in the order
+     * in which they would be reverted.
+     *
+     * @param changedTables the tables of the transaction, whose rows may be gone when this change is reverted
+     */
+    List<Conflict> plan(Change change, Set<String> changedTables) throws SQLException {
+        List<@Nullable Object> before = change.before();
+        List<@Nullable Object> after = change.after();
+        if (before != null) {
+            requireWritable(before);
+        }
+        List<Conflict> conflicts = new ArrayList<>();
+        if (after != null) {
+            int added = planned.getOrDefault(identity(after), 0);
+            if (added <= 0) {
+                Optional<List<Conflict>> present = compare(after, table.key().isEmpty() ? -added : 0);
+                conflicts.addAll(present.orElseGet(() -> List.of(conflict(after, "the row no longer exists"))));
+                if (present.isPresent()) {
+                    conflicts.addAll(dependents(after, before, changedTables));
+                }
+            }
+        } else if (before != null
+                && !table.key().isEmpty()
+                && !planned.containsKey(identity(before))
+                && hasExactKey(before)) {
+            conflicts.add(conflict(before, "the row was inserted again"));
+        }
+        if (conflicts.isEmpty()) {
+            Stream.ofNullable(after).forEach(row -> planned.merge(identity(row), -1, Integer::sum));
+            Stream.ofNullable(before)
+                    .forEach(row -> planned.put(
+                            identity(row), table.key().isEmpty() ? planned.getOrDefault(identity(row), 0) + 1 : 1));
+        }
+        return conflicts;
+    }
+
+    private void requireWritable(List<@Nullable Object> row) {
+        if (!current.transactional() && !current.generated().isEmpty()) {
+            // Only a written row shows its generated values, and this table could not roll back a wrong one.
+            throw refused.apply(table.name() + " is non-transactional and has generated columns");
+        }
+        for (int column : written) {
+            if (!current.hasTriggers() && isEnumError(column, row)) {
+                throw refused.apply(table.name() + " " + key(row) + " had the ENUM error value 0 in the column "
+                        + table.columns().get(column).name() + ", which strict mode cannot write");
+            }
+        }
+    }
+
+    private boolean isEnumError(int column, List<@Nullable Object> row) {
+        return table.columns().get(column).type() == ColumnType.ENUM && ExactChange.ENUM_ERROR.equals(row.get(column));
+    }
+
+    /** Tells whether the value is an empty {@code ENUM} label, which as a string also equals the error value. */
+    private boolean isEmptyLabel(int column, List<@Nullable Object> row) {
+        return "".equals(row.get(column))
+                && current.types()
+                        .get(current.columns()
+                                .indexOf(table.columns().get(column).name()))
+                        .equals("enum");
+    }
+
+    private List<@Nullable Object> identity(List<@Nullable Object> row) {
+        List<@Nullable Object> values = new ArrayList<>();
+        (table.key().isEmpty() ? written : table.key()).forEach(column -> values.add(row.get(column)));
+        return values;
+    }
+
+    /** A key that differs only in letter case may belong to a row that the plan deletes. */
+    private boolean hasExactKey(List<@Nullable Object> row) throws SQLException {
+        List<String> key = table.key().stream()
+                .map(column -> table.columns().get(column).name())
+                .toList();
+        return compare(row, 0)
+                .filter(differences -> differences.stream().noneMatch(one -> key.contains(one.column())))
+                .isPresent();
+    }
+
+    /**
+     * Reverts one change.
+     *
+     * @param logged the same change; asked for if the table has triggers
+     * @param force also if the row has changed since
+     * @param unchanged whether neither {@link #plan} nor an earlier step found a conflict
+     * @return how the row differs from what it was after the change; empty if it does not
+     */
+    List<Conflict> revert(ExactChange exact, Supplier<LoggedRow> logged, boolean force, boolean unchanged)
+            throws SQLException {
+        Change change = exact.change();
+        List<@Nullable Object> before = change.before();
+        List<@Nullable Object> after = change.after();
+        List<@Nullable Object> sought = Objects.requireNonNull(after == null ? before : after);
+        Optional<List<Conflict>> present;
+        if (unchanged && current.transactional() && !current.hasTriggers()) {
+            present = after == null ? Optional.empty() : Optional.of(List.of());
+        } else {
+            present = after == null && table.key().isEmpty() ? Optional.empty() : compare(sought, 0);
+        }
+        List<Conflict> conflicts = new ArrayList<>();
+        if (after != null) {
+            conflicts.addAll(present.orElseGet(() -> List.of(conflict(after, "the row no longer exists"))));
+        } else if (present.isPresent()) {
+            conflicts.add(conflict(sought, "the row was inserted again"));
+        }
+        if (after != null && present.isPresent()) {
+            conflicts.addAll(dependents(after, before, Set.of()));
+        }
+        // Without a key, a row that is gone cannot be told from one that has changed.
+        boolean beyondReach = present.isEmpty()
+                && after != null
+                && (before == null || table.key().isEmpty());
+        if (beyondReach || (!conflicts.isEmpty() && !force)) {
+            return conflicts;
+        }
+        if (current.hasTriggers()) {
+            replay(logged.get(), present.isPresent(), exact.foreignKeyChecks());
+            verify(before);
+            return conflicts;
+        }
+        try {
+            write(present.isPresent() ? sought : null, before);
+            verify(before);
+        } catch (SQLIntegrityConstraintViolationException e) {
+            if (force) {
+                throw refused.apply(table.name() + " " + key(sought) + ": " + e.getMessage());
+            }
+            conflicts.add(conflict(sought, e.getMessage()));
+        } catch (SQLException e) {
+            if (!(e instanceof DataTruncation
+                    || e instanceof SQLWarning
+                    || String.valueOf(e.getSQLState()).matches("22...|01000"))) {
+                throw e;
+            }
+            throw refused.apply(
+                    table.name() + " " + key(sought) + " cannot be set to its previous values: " + e.getMessage());
+        }
+        return conflicts;
+    }
+
+    private Conflict conflict(List<@Nullable Object> row, @Nullable String what) {
+        return new Conflict(table.name(), key(row), null, null, what);
+    }
+
+    /** Makes {@code to} of the row {@code from}; null stands for no row. */
+    private void write(@Nullable List<@Nullable Object> from, @Nullable List<@Nullable Object> to) throws SQLException {
+        List<@Nullable Object> values = new ArrayList<>();
+        String sql = "DELETE FROM " + sqlName;
+        if (to != null) {
+            sql = (from == null ? "INSERT INTO " : "UPDATE ") + sqlName + " SET "
+                    + written.stream()
+                            .map(column -> columnName(column) + "=" + place(to.get(column)))
+                            .collect(Collectors.joining(", "));
+            written.forEach(column -> values.add(to.get(column)));
+        }
+        if (from != null) {
+            sql += where(from, values);
+        }
+        update(sql, values);
+    }
+
+    /** An error ends the whole reversal, since the engine may have rolled back. */
+    private void replay(LoggedRow row, boolean present, boolean foreignKeyChecks) throws SQLException {
+        RowImage from = row.after() == null ? row.before() : row.after();
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(row.statement(present ? from : null, row.before(), foreignKeyChecks));
+        }
+    }
+
+    /**
+     * Reads the row back, because engines round fractions of seconds without a warning. Generated columns count too,
+     * because the binlog does not say whether they were generated at the time.
+     */
+    private void verify(@Nullable List<@Nullable Object> expected) throws SQLException {
+        if (expected == null) {
+            return;
+        }
+        List<Integer> logged = visible.stream()
+                .filter(column -> written.contains(column) || expected.get(column) != RowValue.ABSENT)
+                .toList();
+        Optional<List<Conflict>> differences = compare(expected, logged, 0);
+        if (differences.filter(List::isEmpty).isEmpty()) {
+            throw refused.apply(table.name() + " " + key(expected) + " cannot be set to its previous values"
+                    + differences
+                            .map(found -> ": the column " + found.get(0).column() + " would differ")
+                            .orElse(""));
+        }
+    }
+
+    /** Returns the foreign keys by which the engine deletes or nulls other rows if {@code from} becomes {@code to}. */
+    List<CurrentTable.Cascade> cascades(List<@Nullable Object> from, @Nullable List<@Nullable Object> to) {
+        if (to == null) {
+            return current.cascades();
+        }
+        Set<String> changed = IntStream.range(0, from.size())
+                .filter(column -> !Objects.equals(from.get(column), to.get(column)))
+                .mapToObj(column -> table.columns().get(column).name())
+                .collect(Collectors.toSet());
+        return current.cascades().stream()
+                .filter(key -> key.nullsOnUpdate() && key.referenced().stream().anyMatch(changed::contains))
+                .toList();
+    }
+
+    /** Finds the rows that the engine would silently delete or null if {@code row} became {@code to}. */
+    private List<Conflict> dependents(
+            List<@Nullable Object> row, @Nullable List<@Nullable Object> to, Set<String> skippedTables)
+            throws SQLException {
+        List<Conflict> conflicts = new ArrayList<>();
+        for (CurrentTable.Cascade cascade : cascades(row, to)) {
+            if (skippedTables.contains(cascade.database() + "." + cascade.table())) {
+                continue;
+            }
+            List<@Nullable Object> values = new ArrayList<>();
+            String sql = "SELECT 1 FROM " + name(cascade.database()) + "." + name(cascade.table()) + " WHERE ("
+                    + names(cascade.columns()) + ") = (SELECT " + names(cascade.referenced()) + " FROM " + sqlName
+                    + where(row, values) + " FOR UPDATE) LIMIT 1 FOR UPDATE";
+            try (PreparedStatement statement = connection.prepareStatement(sql)) {
+                bind(statement, values);
+                try (ResultSet found = statement.executeQuery()) {
+                    if (found.next()) {
+                        conflicts.add(conflict(
+                                row, "rows of " + cascade.database() + "." + cascade.table() + " reference this row"));
+                    }
+                }
+            }
+        }
+        return conflicts;
+    }
+
+    private static String names(List<String> names) {
+        return names.stream().map(RevertedTable::name).collect(Collectors.joining(", "));
+    }
+
+    private String columnName(int column) {
+        return name(table.columns().get(column).name());
+    }
+
+    /** Finds {@code row} by its key, else by all columns. Adds its parameters to {@code values}. */
+    private String where(List<@Nullable Object> row, List<@Nullable Object> values) {
+        List<String> conditions = new ArrayList<>();
+        for (int column : table.key().isEmpty() ? written : table.key()) {
+            conditions.add(
+                    table.key().isEmpty() || isEmptyLabel(column, row)
+                            ? identical(column, row)
+                            : columnName(column) + "=" + place(row.get(column)));
+            values.add(row.get(column));
+        }
+        return " WHERE " + String.join(" AND ", conditions) + " LIMIT 1";
+    }
+
+    /** Compares exactly, where a collation would take 'a' for 'A'. */
+    private String identical(int column, List<@Nullable Object> row) {
+        String name = columnName(column);
+        if (isEnumError(column, row)) {
+            return "(" + name + " <=> '' AND " + name + " <=> ?)";
+        }
+        if (isEmptyLabel(column, row)) {
+            return "(" + name + " <=> ? AND " + name + " <> 0)";
+        }
+        return switch (table.columns().get(column).type()) {
+            case ColumnType.JSON -> "CAST(CAST(" + name + " AS CHAR) AS JSON) <=> CAST(? AS JSON)";
+            default ->
+                row.get(column) instanceof ExactChange.Text text
+                        ? "CAST(CONVERT(" + name + " USING "
+                                + current.charsets().get(text.collation()) + ") AS BINARY) <=> ?"
+                        : name + " <=> ?";
+        };
+    }
+
+    /** Returns the placeholder of a value. The bytes of a text keep the character set that their column had. */
+    private String place(@Nullable Object value) {
+        return value instanceof ExactChange.Text text ? "_" + current.charsets().get(text.collation()) + " ?" : "?";
+    }
+
+    /**
+     * Locks the row, and says how it differs; empty if it is not there. {@code skip} counts equal rows without a key.
+     */
+    private Optional<List<Conflict>> compare(List<@Nullable Object> row, int skip) throws SQLException {
+        return compare(row, written, skip);
+    }
+
+    private Optional<List<Conflict>> compare(List<@Nullable Object> row, List<Integer> columns, int skip)
+            throws SQLException {
+        String same = columns.stream()
+                .map(column -> identical(column, row) + ", LEFT(" + columnName(column) + ", " + SHOWN_LENGTH + ")")
+                .collect(Collectors.joining(", "));
+        List<@Nullable Object> values = new ArrayList<>();
+        columns.forEach(column -> values.add(row.get(column)));
+        List<Conflict> conflicts = new ArrayList<>();
+        try (PreparedStatement statement = connection.prepareStatement(
+                "SELECT " + same + " FROM " + sqlName + where(row, values) + " OFFSET " + skip + " FOR UPDATE")) {
+            bind(statement, values);
+            try (ResultSet found = statement.executeQuery()) {
+                if (!found.next()) {
+                    return Optional.empty();
+                }
+                for (int i = 0; i < columns.size(); i++) {
+                    if (found.getInt(2 * i + 1) == 0) {
+                        conflicts.add(new Conflict(
+                                table.name(),
+                                key(row),
+                                table.columns().get(columns.get(i)).name(),
+                                text(row.get(columns.get(i))),
+                                found.getString(2 * i + 2)));
+                    }
+                }
+            }
+        }
+        return Optional.of(conflicts);
+    }
+
+    private String key(List<@Nullable Object> row) {
+        return RowKeys.text(table, row);
+    }
+
+    private static @Nullable String text(@Nullable Object value) {
+        return value == null
+                ? null
+                : value instanceof BigDecimal number ? number.toPlainString() : String.valueOf(value);
+    }
+
+    private void update(String sql, List<@Nullable Object> values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            bind(statement, values);
+            statement.executeUpdate();
+            SQLWarning warning = statement.getWarnings();
+            if (warning != null) {
+                throw warning;
+            }
+        }
+    }
+
+    private static void bind(PreparedStatement statement, List<@Nullable Object> values) throws SQLException {
+        for (int i = 0; i < values.size(); i++) {
+            Object value = values.get(i);
+            if (value == null || value == RowValue.ABSENT) {
+                statement.setNull(i + 1, Types.NULL);
+            } else if (value instanceof Long number) {
+                statement.setLong(i + 1, number);
+            } else if (value instanceof BigInteger number) {
+                statement.setBigDecimal(i + 1, new BigDecimal(number));
+            } else if (value instanceof BigDecimal number) {
+                statement.setBigDecimal(i + 1, number);
+            } else if (value instanceof Number number) {
+                statement.setDouble(i + 1, number.doubleValue()); // engines compare a FLOAT as the DOUBLE that it is
+            } else if (value instanceof ExactChange.Text text) {
+                statement.setBytes(i + 1, text.bytes().toByteArray());
+            } else if (value instanceof Bytes bytes) {
+                statement.setBytes(i + 1, bytes.toByteArray());
+            } else {
+                statement.setString(i + 1, value.toString());
+            }
+        }
+    }
+}

@@ -1,0 +1,205 @@
+package io.shareddb.api.admin.metadata;
+
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.query.SqlConnections;
+import io.shareddb.api.admin.query.SqlSession;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tables that the cluster keeps for itself, in a database of its own: replicated, copied and dumped as everybody's
+ * data. They are made when something is first written. Thread-safe; blocks.
+ */
+public final class ClusterTables implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ClusterTables.class);
+
+    /** Holds nothing else. */
+    public static final String DATABASE = "shareddb";
+
+    private static final Set<Integer> MISSING = Set.of(1049, 1146);
+    private static final Set<Integer> REPEATABLE = Set.of(1205, 1213);
+    private static final int ATTEMPTS = 5;
+
+    private static final String TEXT = " CHARACTER SET utf8mb4 COLLATE utf8mb4_bin";
+    private static final List<String> DEFINITIONS = List.of(
+            "CREATE DATABASE IF NOT EXISTS shareddb",
+            "CREATE TABLE IF NOT EXISTS shareddb.tokens (id VARCHAR(20)" + TEXT + " NOT NULL PRIMARY KEY,"
+                    + " name VARCHAR(100)" + TEXT + " NOT NULL, scope VARCHAR(20)" + TEXT + " NOT NULL,"
+                    + " hash CHAR(64)" + TEXT + " NOT NULL UNIQUE, created_by VARCHAR(200)" + TEXT + " NOT NULL,"
+                    + " created_millis BIGINT NOT NULL, expires_millis BIGINT, used_millis BIGINT) ENGINE=InnoDB",
+            "CREATE TABLE IF NOT EXISTS shareddb.secrets (name VARCHAR(200)" + TEXT + " NOT NULL,"
+                    + " version INT NOT NULL, sealed MEDIUMBLOB NOT NULL, changed_by VARCHAR(200)" + TEXT + " NOT NULL,"
+                    + " changed_millis BIGINT NOT NULL, read_by VARCHAR(200)" + TEXT + ", read_millis BIGINT,"
+                    + " PRIMARY KEY (name, version)) ENGINE=InnoDB",
+            "CREATE TABLE IF NOT EXISTS shareddb.audit (number BIGINT NOT NULL PRIMARY KEY," + " entry MEDIUMTEXT"
+                    + TEXT + " NOT NULL, hash CHAR(64)" + TEXT + " NOT NULL) ENGINE=InnoDB",
+            "CREATE TABLE IF NOT EXISTS shareddb.audit_head (id INT NOT NULL PRIMARY KEY, number BIGINT NOT NULL,"
+                    + " hash CHAR(64)" + TEXT + " NOT NULL, seal VARBINARY(200) NOT NULL) ENGINE=InnoDB",
+            "CREATE TABLE IF NOT EXISTS shareddb.requests (id CHAR(64)" + TEXT + " NOT NULL PRIMARY KEY,"
+                    + " sealed MEDIUMBLOB NOT NULL, expires_millis BIGINT NOT NULL, KEY (expires_millis))"
+                    + " ENGINE=InnoDB",
+            "CREATE TABLE IF NOT EXISTS shareddb.logouts (id VARCHAR(40)" + TEXT + " NOT NULL PRIMARY KEY,"
+                    + " expires_millis BIGINT NOT NULL) ENGINE=InnoDB");
+
+    private static final int OPTION_PREVENTS = 1290;
+
+    private static final Caller CLUSTER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final SqlConnections.Options READING = new SqlConnections.Options("", false, "node", LIMIT);
+    private static final SqlConnections.Options READING_ANY = new SqlConnections.Options("", false, "eventual", LIMIT);
+    private static final SqlConnections.Options WRITING = new SqlConnections.Options("", true, "", LIMIT);
+
+    private static final int MAX_NOTES = 100;
+
+    private final SqlConnections connections;
+    private final ThreadPoolExecutor notes;
+
+    /** Does something in a session, as one transaction. Repeated if the database asks for it. */
+    @FunctionalInterface
+    public interface Work<T> {
+        T in(Connection connection) throws SQLException;
+    }
+
+    public ClusterTables(SqlConnections connections) {
+        this.connections = connections;
+        notes = new ThreadPoolExecutor(
+                1,
+                1,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(MAX_NOTES),
+                task -> {
+                    Thread thread = new Thread(task, "cluster-tables");
+                    thread.setDaemon(true);
+                    return thread;
+                },
+                new ThreadPoolExecutor.DiscardPolicy());
+        notes.allowCoreThreadTimeOut(true);
+    }
+
+    /** The same as {@link #write}, soon, for what nobody waits for and may be lost; does not block. */
+    public void note(Work<?> work) {
+        notes.execute(() -> {
+            try {
+                write(work);
+            } catch (ProblemException e) {
+                log.debug("cannot record the time of last use: {}", e.getMessage());
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        notes.shutdownNow();
+    }
+
+    /**
+     * Reads.
+     *
+     * @param empty if there are no tables yet
+     * @throws ProblemException if the database does not answer
+     */
+    public <T> T read(T empty, Work<T> work) {
+        try {
+            return read(READING, empty, work);
+        } catch (SQLException e) {
+            if (e.getErrorCode() != OPTION_PREVENTS) {
+                throw unavailable(e);
+            }
+        }
+        return readLocally(empty, work); // there is no leader: what this node has is better than nothing
+    }
+
+    /** The same as {@link #read}, from what this node has: it waits neither for replication nor for a leader. */
+    public <T> T readLocally(T empty, Work<T> work) {
+        try {
+            return read(READING_ANY, empty, work);
+        } catch (SQLException e) {
+            throw unavailable(e);
+        }
+    }
+
+    private <T> T read(SqlConnections.Options options, T empty, Work<T> work) throws SQLException {
+        try (SqlSession session = connections.open(CLUSTER, options)) {
+            return work.in(session.connection());
+        } catch (SQLException e) {
+            if (MISSING.contains(e.getErrorCode())) {
+                return empty;
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Reads and writes in one transaction. Returns when a majority has it.
+     *
+     * @throws ProblemException if the database does not take it; with {@code work}'s own, nothing was changed
+     */
+    public <T> T write(Work<T> work) {
+        for (int attempt = 1; ; attempt++) {
+            try (SqlSession session = connections.open(CLUSTER, WRITING)) {
+                Connection connection = session.connection();
+                connection.setAutoCommit(false);
+                try {
+                    T result = work.in(connection);
+                    connection.commit();
+                    return result;
+                } catch (SQLException | RuntimeException e) {
+                    connection.rollback();
+                    throw e;
+                }
+            } catch (SQLException e) {
+                boolean again = MISSING.contains(e.getErrorCode()) || REPEATABLE.contains(e.getErrorCode());
+                if (!again || attempt == ATTEMPTS) {
+                    throw unavailable(e);
+                }
+                if (MISSING.contains(e.getErrorCode())) {
+                    create();
+                }
+            }
+        }
+    }
+
+    /** Executes {@code sql} with {@code values} for its question marks; returns the number of affected rows. */
+    public static int update(Connection connection, String sql, Object... values) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < values.length; i++) {
+                statement.setObject(i + 1, values[i]);
+            }
+            return statement.executeUpdate();
+        }
+    }
+
+    private void create() {
+        try (SqlSession session = connections.open(CLUSTER, WRITING);
+                Statement statement = session.connection().createStatement()) {
+            for (String definition : DEFINITIONS) {
+                statement.execute(definition);
+            }
+        } catch (SQLException e) {
+            throw unavailable(e);
+        }
+    }
+
+    private static ProblemException unavailable(SQLException e) {
+        return new ProblemException(new Problem(
+                503,
+                "database-unavailable",
+                "The database is unavailable",
+                "error " + e.getErrorCode() + ": " + e.getMessage(),
+                "try again in a moment"));
+    }
+}

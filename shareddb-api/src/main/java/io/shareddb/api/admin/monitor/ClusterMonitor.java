@@ -1,0 +1,444 @@
+package io.shareddb.api.admin.monitor;
+
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.monitor.NodeView.Heard;
+import io.shareddb.api.admin.operation.Operation;
+import io.shareddb.api.admin.operation.OperationRegistry;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.settings.ChangedSettings;
+import io.shareddb.api.admin.settings.SettingsService;
+import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.role.RoleView;
+import io.shareddb.log.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches the cluster from one node: once a second it asks the others what only they know, notices what changed, and
+ * tells those who listen. A node that does not answer holds nobody up: what it said last stays. Thread-safe.
+ */
+public final class ClusterMonitor implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ClusterMonitor.class);
+    private static final Duration ENDED_LATELY = Duration.ofMinutes(10);
+    private static final int MAX_OPERATIONS = 50;
+    private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final ClusterState state;
+    private final NodeCounters counters;
+    private final NodeRequests nodes;
+    private final OperationRegistry operations;
+    private final SettingsService settings;
+    private final String version;
+    private final Clock clock;
+    private final String startedAt;
+    private final EventLog events;
+    private final EventDetector detector;
+    private final LeadershipWatch leadership;
+    private final MetricsHistory history = new MetricsHistory();
+    private final CopyOnWriteArrayList<Consumer<StreamMessage>> subscribers = new CopyOnWriteArrayList<>();
+    private final ScheduledExecutorService thread;
+    private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
+    private final Set<NodeId> asked = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable NodeFigures own;
+    private volatile Map<String, Double> rates = Map.of();
+    private long readsBefore; // the monitor's thread's, as everything below
+    private Histogram commitsBefore = new Histogram(2);
+    private long seqBefore = -1;
+    private long lookedNanos;
+    private double seconds = 1; // between the last two looks
+
+    /** What another node said last. */
+    private record Peer(NodeReport report, double roundTripMillis, String lastEvent, long nanos) {
+        List<Operation> operations() {
+            boolean silent = isSilent();
+            return report.operations().stream()
+                    .map(operation -> silent && operation.running()
+                            ? operation.at("The node that runs this operation is unreachable")
+                            : operation)
+                    .toList();
+        }
+
+        boolean isSilent() {
+            return System.nanoTime() - nanos > SILENT_NANOS;
+        }
+    }
+
+    /** What the stream says each second. */
+    record Status(String now, ClusterView cluster, Map<String, Double> rates) {}
+
+    /**
+     * Prepares; nothing is looked at before {@link #start}.
+     *
+     * @param eventFile where events survive this process; none: nowhere
+     * @param version of Shared DB
+     */
+    public ClusterMonitor(
+            ClusterState state,
+            NodeCounters counters,
+            NodeRequests nodes,
+            OperationRegistry operations,
+            SettingsService settings,
+            Optional<Path> eventFile,
+            String version,
+            Clock clock) {
+        this.state = state;
+        this.counters = counters;
+        this.nodes = nodes;
+        this.operations = operations;
+        this.settings = settings;
+        this.version = version;
+        this.clock = clock;
+        this.startedAt = clock.instant().toString();
+        this.events = new EventLog(eventFile, clock, nodes.own().value());
+        this.detector = new EventDetector(events, clock);
+        this.leadership = new LeadershipWatch(state, clock);
+
+        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread named = new Thread(task, state.member().name() + "-monitor");
+            named.setDaemon(true);
+            return named;
+        });
+        events.addListener(event -> publish(StreamMessage.of("event", event, event.id(), false)));
+        operations.addListener(operation -> publish(StreamMessage.of("operation", operation, null, false)));
+    }
+
+    public void start() {
+        var unused = thread.scheduleWithFixedDelay(this::look, 0, 1, TimeUnit.SECONDS);
+    }
+
+    /** The listener for this node's role. Register one. It does not block. */
+    public Consumer<RoleView> roleListener() {
+        return leadership.andThen(new ReseedWatch(own().name(), clock, this::happenedHere));
+    }
+
+    /** Changes threads, because events are written to a file. */
+    private void happenedHere(String level, String text, String detail) {
+        try {
+            thread.execute(() -> happened("node", level, name(nodes.own()), text, detail));
+        } catch (RejectedExecutionException e) {
+            log.debug("event not recorded because the node is shutting down: {}", text);
+        }
+    }
+
+    private void look() {
+        try {
+            NodeFigures figures = figures();
+            own = figures;
+            ask();
+            peers.keySet().retainAll(nodes.others());
+            ClusterView now = view();
+            rates = rates(now, figures);
+            history.add(clock.instant().getEpochSecond(), rates);
+            Map<NodeId, LeadershipNote> notes = new HashMap<>();
+            peers.forEach((node, peer) -> {
+                LeadershipNote note = peer.report().leadership();
+                if (note != null) {
+                    notes.put(node, note);
+                }
+            });
+            detector.look(now, leadership.last(), notes, operations(), NodeNames.of(state));
+            if (!subscribers.isEmpty()) {
+                publish(status(now));
+            }
+        } catch (RuntimeException e) {
+            if (!thread.isShutdown()) { // A poll can fail while the node closes its parts.
+                log.warn("cannot poll the cluster state", e);
+            }
+        }
+    }
+
+    private NodeFigures figures() {
+        long now = System.nanoTime();
+        seconds = lookedNanos == 0 ? 1 : Math.max(0.1, (now - lookedNanos) / 1e9);
+        lookedNanos = now;
+        long reads = counters.reads();
+        Histogram commits = counters.commits();
+        Histogram latest = since(commitsBefore, commits);
+        NodeFigures figures = new NodeFigures(
+                startedAt,
+                version,
+                counters.clients(),
+                counters.waiting(),
+                Math.round(Math.max(0, reads - readsBefore) / seconds * 10) / 10.0,
+                latest.getTotalCount() == 0 ? null : Double.valueOf(latest.getValueAtPercentile(50) / 1000.0),
+                latest.getTotalCount() == 0 ? null : Double.valueOf(latest.getValueAtPercentile(99) / 1000.0),
+                counters.dataBytes(),
+                counters.oldestSeq());
+        readsBefore = reads;
+        commitsBefore = commits;
+        return figures;
+    }
+
+    /** What came since; all of it if the counting began anew. */
+    private static Histogram since(Histogram before, Histogram now) {
+        Histogram difference = now.copy();
+        if (before.getTotalCount() <= now.getTotalCount()) {
+            try {
+                difference.subtract(before);
+            } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+                return now.copy();
+            }
+        }
+        return difference;
+    }
+
+    private Map<String, Double> rates(ClusterView now, NodeFigures figures) {
+        Map<String, Double> all = new LinkedHashMap<>();
+        long seq = Long.parseLong(now.committedSeq());
+        all.put("writes", seqBefore < 0 ? 0.0 : Double.valueOf(Math.max(0, seq - seqBefore) / seconds));
+        seqBefore = now.node(now.answeredBy())
+                        .filter(node -> node.state().equals("STARTING"))
+                        .isPresent()
+                ? -1
+                : seq; // what a starting node learns is no rate
+        double reads = 0;
+        for (NodeView node : now.nodes()) {
+            reads += node.readsPerSecond() == null ? 0 : node.readsPerSecond();
+            if (node.lagTransactions() != null && !node.state().equals(NodeView.UNREACHABLE)) {
+                all.put(node.id(), Double.valueOf(node.lagTransactions()));
+            }
+        }
+        all.put("reads", reads);
+        Stream.concat(Stream.of(figures), peers.values().stream().map(peer -> peer.report()
+                        .figures()))
+                .filter(known -> known != null && known.commitP50Millis() != null)
+                .findFirst()
+                .ifPresent(leader -> {
+                    all.put("p50", leader.commitP50Millis());
+                    all.put("p99", leader.commitP99Millis());
+                });
+        all.putIfAbsent("p50", 0.0);
+        all.putIfAbsent("p99", 0.0);
+        return all;
+    }
+
+    /** Asks the others now, beside the usual times. */
+    public void ask() {
+        nodes.others().forEach(this::ask);
+    }
+
+    private void ask(NodeId node) {
+        if (!asked.add(node)) {
+            return; // it has not answered yet
+        }
+        Peer before = peers.get(node);
+        Caller cluster = new Caller("cluster", Scope.READ, "", null);
+        long began = System.nanoTime();
+        nodes.send(
+                        node,
+                        ForwardedRequest.get(
+                                "/v1/nodes/" + node + "/report",
+                                before == null ? Map.of() : Map.of("after", before.lastEvent()),
+                                cluster))
+                .whenComplete((answer, failure) -> {
+                    asked.remove(node);
+                    if (answer != null && answer.status() == 200) {
+                        heard(node, before, answer, (System.nanoTime() - began) / 1e6);
+                    }
+                });
+    }
+
+    private void heard(NodeId node, @Nullable Peer before, ForwardedResponse answer, double millis) {
+        try {
+            NodeReport report = ClusterJson.mapper().readValue(answer.body(), NodeReport.class);
+            List<ClusterEvent> news = report.events();
+            news.forEach(events::add);
+            if (report.settings() != null) {
+                settings.take(report.settings());
+            }
+            List<Operation> known = before == null ? List.of() : before.report().operations();
+            String last = news.isEmpty()
+                    ? before == null ? "" : before.lastEvent()
+                    : news.get(news.size() - 1).id();
+            peers.put(node, new Peer(report, Math.round(millis * 10) / 10.0, last, System.nanoTime()));
+            report.operations().stream()
+                    .filter(operation -> !known.contains(operation))
+                    .forEach(operation -> publish(StreamMessage.of("operation", operation, null, false)));
+        } catch (IOException | RuntimeException e) {
+            log.debug("{} sent a report that this version cannot parse: {}", node, e.toString());
+        }
+    }
+
+    /** What this node tells the others. */
+    public NodeReport report(String afterEvent) {
+        Instant since = clock.instant().minus(ENDED_LATELY);
+        return new NodeReport(
+                own,
+                leadership.last().map(LeadershipWatch.Change::note).orElse(null),
+                settings.changed(),
+                events.after(afterEvent),
+                operations.all().stream()
+                        .filter(operation -> operation.endedAt() == null
+                                || Instant.parse(operation.endedAt()).isAfter(since))
+                        .limit(MAX_OPERATIONS)
+                        .toList());
+    }
+
+    /** The cluster now. Does not block. */
+    public ClusterView view() {
+        Map<NodeId, Heard> heard = new HashMap<>();
+        peers.forEach((node, peer) -> heard.put(node, new Heard(peer.report().figures(), peer.roundTripMillis())));
+        return ClusterView.of(state, own, heard, leaderSince(), version, dataDiffer());
+    }
+
+    /** What the last self-check said that came to a conclusion. */
+    private boolean dataDiffer() {
+        return events.newest(1, ClusterEvent::isCheckVerdict).stream()
+                .anyMatch(event -> event.level().equals("error"));
+    }
+
+    private @Nullable String leaderSince() {
+        String leader = Optional.ofNullable(state.status().leader())
+                .map(NodeNames.of(state)::of)
+                .orElse(null);
+        Optional<String> told = events.newest(1, event -> event.kind().equals("leader")).stream()
+                .filter(event -> event.node() != null && event.node().equals(leader))
+                .map(ClusterEvent::at)
+                .findFirst();
+        return told.or(() -> leadership.last().map(change -> change.at().toString()))
+                .orElse(null);
+    }
+
+    /** Whether a node that answers does not have {@code changed} yet. */
+    public boolean awaitsSettings(ChangedSettings changed) {
+        return state.peers().stream()
+                .anyMatch(peer -> peer.reachable() && !has(peer.member().id(), changed));
+    }
+
+    /** Nodes that do not have {@code changed} yet. */
+    public List<String> without(ChangedSettings changed) {
+        return nodes.others().stream()
+                .filter(node -> !has(node, changed))
+                .map(this::name)
+                .toList();
+    }
+
+    private boolean has(NodeId node, ChangedSettings changed) {
+        Peer peer = peers.get(node);
+        ChangedSettings theirs = peer == null ? null : peer.report().settings();
+        return theirs != null && !changed.newerThan(theirs);
+    }
+
+    /** What the API calls a node. */
+    public String name(NodeId node) {
+        return NodeNames.of(state).of(node);
+    }
+
+    /** This node. */
+    public Member own() {
+        return state.member();
+    }
+
+    /** A node by id or member id. */
+    public Optional<NodeView> node(String wanted) {
+        return view().node(wanted);
+    }
+
+    /** Operations of all nodes, as far as they are known here, newest first. */
+    public List<Operation> operations() {
+        List<Operation> all = new ArrayList<>(operations.all());
+        peers.values().forEach(peer -> all.addAll(peer.operations()));
+        all.sort(Comparator.comparing(Operation::startedAt).reversed());
+        return all;
+    }
+
+    /** Whether another node runs an operation of {@code kind}, and still answers. */
+    public boolean runsElsewhere(String kind) {
+        return peers.values().stream()
+                .filter(peer -> !peer.isSilent())
+                .flatMap(peer -> peer.operations().stream())
+                .anyMatch(operation -> operation.running() && operation.kind().equals(kind));
+    }
+
+    /** Tells of something that this node has done. */
+    public void happened(String kind, String level, @Nullable String node, String text, String detail) {
+        events.add(new ClusterEvent(
+                events.nextId(), clock.instant().toString(), kind, level, node, null, text, detail, null));
+    }
+
+    /** The last events, newest first. */
+    public List<ClusterEvent> events(int limit, Optional<String> kind) {
+        return events.newest(limit, event -> kind.isEmpty() || kind.get().equals(event.kind()));
+    }
+
+    /**
+     * Sends the current state to {@code subscriber}, and then every change. The subscriber must not block.
+     *
+     * @param lastEventId the events after this one are replayed first; null for no replay
+     */
+    public void subscribe(@Nullable String lastEventId, Consumer<StreamMessage> subscriber) {
+        // Registering inside the replay ensures that no event is published between the two.
+        begin(lastEventId, message -> {
+            subscriber.accept(message);
+            subscribers.addIfAbsent(subscriber);
+        });
+    }
+
+    public void unsubscribe(Consumer<StreamMessage> subscriber) {
+        subscribers.remove(subscriber);
+    }
+
+    public int subscriberCount() {
+        return subscribers.size();
+    }
+
+    private void publish(StreamMessage message) {
+        subscribers.forEach(subscriber -> subscriber.accept(message));
+    }
+
+    public MetricsHistory history() {
+        return history;
+    }
+
+    public Clock clock() {
+        return clock;
+    }
+
+    private void begin(@Nullable String lastEventId, Consumer<StreamMessage> client) {
+        events.read(lastEventId == null ? "" : lastEventId, missed -> {
+            client.accept(status(view()));
+            operations().stream()
+                    .filter(Operation::running)
+                    .forEach(operation -> client.accept(StreamMessage.of("operation", operation, null, false)));
+            if (lastEventId != null) {
+                missed.forEach(event -> client.accept(StreamMessage.of("event", event, event.id(), false)));
+            }
+        });
+    }
+
+    private StreamMessage status(ClusterView now) {
+        return StreamMessage.of("status", new Status(clock.instant().toString(), now, rates), null, true);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

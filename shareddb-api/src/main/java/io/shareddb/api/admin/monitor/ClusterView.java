@@ -1,0 +1,124 @@
+package io.shareddb.api.admin.monitor;
+
+import io.shareddb.api.admin.monitor.NodeView.Heard;
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.log.Members;
+import io.shareddb.log.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code GET /v1/cluster}: the cluster as the node sees it that is asked.
+ *
+ * @param name of the cluster
+ * @param id of the cluster; null before it was formed
+ * @param version of Shared DB on the node that is asked
+ * @param epoch the present one; 0 while there is none
+ * @param leader the node that leads; null when none is known
+ * @param leaderSince when it took over; null when that is not known
+ * @param answeredBy the node that is asked
+ * @param committedSeq the last committed transaction that it knows of
+ * @param quorum how many nodes may fail
+ * @param health for people
+ * @param oldest the oldest transaction that can still be read from the log; null if that is not known
+ * @param nodes in order of name
+ * @param waitingWrites statements that wait for a leader
+ */
+public record ClusterView(
+        String name,
+        @Nullable String id,
+        String version,
+        String epoch,
+        @Nullable String leader,
+        @Nullable String leaderSince,
+        String answeredBy,
+        String committedSeq,
+        Quorum quorum,
+        Health health,
+        @Nullable Oldest oldest,
+        List<NodeView> nodes,
+        int waitingWrites) {
+    /**
+     * What writes need.
+     *
+     * @param voters nodes whose disks count
+     * @param needed how many of them must be there
+     * @param alive how many are
+     * @param canLose how many of these may fail before writes stop
+     */
+    public record Quorum(int voters, int needed, int alive, int canLose) {}
+
+    /** A transaction. */
+    public record Oldest(String seq) {}
+
+    static ClusterView of(
+            ClusterState state,
+            @Nullable NodeFigures own,
+            Map<NodeId, Heard> heard,
+            @Nullable String leaderSince,
+            String version,
+            boolean dataDiffer) {
+        NodeStatus status = state.status();
+        List<PeerStatus> peers = state.peers();
+        Optional<Members> members = state.log();
+        NodeNames names = NodeNames.of(state);
+        long committed = status.committedSeq();
+        int waiting = own == null ? 0 : own.waiting();
+        for (PeerStatus peer : peers) {
+            NodeStatus known = peer.lastKnown();
+            committed = Math.max(committed, known == null ? 0 : known.committedSeq());
+            NodeFigures figures =
+                    heard.getOrDefault(peer.member().id(), Heard.NOTHING).figures();
+            waiting += figures == null || !peer.reachable() ? 0 : figures.waiting();
+        }
+        NodeView.Context context = new NodeView.Context(names, members, committed);
+        List<NodeView> nodes = new ArrayList<>();
+        nodes.add(context.own(state.member(), status, own));
+        for (PeerStatus peer : peers) {
+            nodes.add(context.peer(peer, heard.getOrDefault(peer.member().id(), Heard.NOTHING)));
+        }
+        nodes.sort(Comparator.comparing(NodeView::name).thenComparing(NodeView::memberId));
+        NodeId leader = status.leader();
+        Quorum quorum = quorum(nodes);
+        return new ClusterView(
+                state.clusterName(),
+                state.clusterId().orElse(null),
+                version,
+                String.valueOf(status.epoch()),
+                leader == null ? null : names.of(leader),
+                leader == null ? null : leaderSince,
+                names.of(state.member()),
+                String.valueOf(committed),
+                quorum,
+                Health.of(nodes, leader == null ? null : names.of(leader), quorum, dataDiffer),
+                own == null || own.oldestSeq() == 0 ? null : new Oldest(String.valueOf(own.oldestSeq())),
+                nodes,
+                waiting);
+    }
+
+    private static Quorum quorum(List<NodeView> nodes) {
+        List<NodeView> voters =
+                nodes.stream().filter(node -> Boolean.TRUE.equals(node.votes())).toList();
+        int needed = voters.size() / 2 + 1;
+        int alive = (int) voters.stream()
+                .filter(node -> !node.state().equals(NodeView.UNREACHABLE)
+                        && !node.state().equals("FAILED")
+                        && !node.state().equals("STOPPED"))
+                .count();
+        return new Quorum(voters.size(), needed, alive, Math.max(0, alive - needed));
+    }
+
+    /** The node with this id or member id. */
+    Optional<NodeView> node(String wanted) {
+        return nodes.stream()
+                .filter(node -> node.id().equals(wanted)
+                        || node.memberId().equals(wanted)
+                        || node.name().equals(wanted))
+                .findFirst();
+    }
+}

@@ -1,0 +1,111 @@
+package io.shareddb.api.admin.monitor;
+
+import io.shareddb.api.admin.monitor.ClusterView.Quorum;
+import io.shareddb.cluster.peer.DiskLevel;
+import io.shareddb.cluster.peer.NodeStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the cluster is, in words that one can send to a colleague.
+ *
+ * @param level {@code ok}, {@code warn} (somebody should look) or {@code error} (clients are affected)
+ * @param sentence for example {@code 3 of 3 nodes healthy; node2 is 120 transactions behind}
+ * @param advice what follows from it
+ */
+public record Health(String level, String sentence, String advice) {
+    private static final long NOTABLE_TRANSACTIONS = 100;
+    private static final double NOTABLE_SECONDS = 5;
+
+    static Health of(List<NodeView> nodes, @Nullable String leader, Quorum quorum, boolean dataDiffer) {
+        List<String> remarks = new ArrayList<>();
+        for (NodeView node : nodes) {
+            remark(node, remarks);
+        }
+        if (dataDiffer) {
+            remarks.add("the self-check found differences (see shareddb cluster check --last)");
+        }
+        if (leaderSays(nodes, NodeStatus.INITIALIZING)) {
+            remarks.add(NodeStatus.INITIALIZING);
+        }
+        long healthy = nodes.stream().filter(NodeView::healthy).count();
+        boolean writes = nodes.stream().anyMatch(node -> node.role().equals("leader"));
+        String sentence = healthy + " of " + nodes.size() + (nodes.size() == 1 ? " node" : " nodes") + " healthy";
+        if (!writes) {
+            sentence += leader == null ? "; there is no leader" : "; " + leader + " is taking over";
+        }
+        sentence += remarks.isEmpty() ? "" : "; " + String.join("; ", remarks);
+        if (leaderSays(nodes, NodeStatus.LOCKED_OUT)) {
+            return new Health(
+                    "error",
+                    sentence + "; " + NodeStatus.LOCKED_OUT,
+                    "Run shareddb account reset-password on the machine of any node.");
+        }
+        if (leaderSays(nodes, NodeStatus.RESTORING)) {
+            return new Health(
+                    "error",
+                    sentence + "; " + NodeStatus.RESTORING,
+                    "Writes resume when the restore completes. For its progress, see shareddb operation"
+                            + " list and the leader's log.");
+        }
+        String level = writes ? remarks.isEmpty() ? "ok" : "warn" : "error";
+        return new Health(level, sentence, advice(writes, quorum));
+    }
+
+    private static boolean leaderSays(List<NodeView> nodes, String reason) {
+        return nodes.stream()
+                .anyMatch(node -> node.role().equals("leader") && node.reason().contains(reason));
+    }
+
+    private static void remark(NodeView node, List<String> remarks) {
+        long behind = node.lagTransactions() == null ? 0 : node.lagTransactions();
+        double seconds = node.lagSeconds() == null ? 0 : node.lagSeconds();
+        switch (node.state()) {
+            case NodeView.UNREACHABLE -> remarks.add(node.id() + " is unreachable");
+            case "STARTING" -> remarks.add(node.id() + " is starting");
+            case "RESEEDING" ->
+                remarks.add(node.id() + " is reseeding"
+                        + (node.copyPercent() == null
+                                ? ""
+                                : String.format(Locale.ROOT, " (%.0f%%)", node.copyPercent())));
+            case "STALLED" -> remarks.add(node.id() + " is not applying transactions");
+            case "DRAINING" -> remarks.add(node.id() + " is drained");
+            case "STOPPED" -> remarks.add(node.id() + " is stopped");
+            case "FAILED" -> remarks.add(node.id() + " has failed");
+            default -> {
+                if (!"witness".equals(node.kind()) && (behind >= NOTABLE_TRANSACTIONS || seconds >= NOTABLE_SECONDS)) {
+                    remarks.add(String.format(Locale.ROOT, "%s is %,d transactions behind", node.id(), behind));
+                }
+            }
+        }
+        NodeView.Disk disk = node.disk();
+        if (disk != null
+                && !node.state().equals(NodeView.UNREACHABLE)
+                && !disk.level().equals(DiskLevel.OK.name())) {
+            remarks.add("the disk of " + node.id()
+                    + (disk.level().equals(DiskLevel.FAILED.name()) ? " has failed" : " is nearly full"));
+        }
+    }
+
+    private static String advice(boolean writes, Quorum quorum) {
+        if (!writes && quorum.voters() == 0) {
+            return "Writes wait until this node has formed or joined a cluster.";
+        }
+        if (!writes) {
+            return quorum.alive() < quorum.needed()
+                    ? "Writes need " + quorum.needed() + " of " + quorum.voters() + " voters, and " + quorum.alive()
+                            + (quorum.alive() == 1 ? " is reachable." : " are reachable.")
+                    : "Writes wait until a new leader is elected, which takes a few seconds.";
+        }
+        return switch (quorum.canLose()) {
+            case 0 ->
+                quorum.voters() == 1
+                        ? "The cluster has one voter. If it fails, the database is unavailable."
+                        : "If another voter fails, writes stop.";
+            case 1 -> "One voter can fail without an outage.";
+            default -> quorum.canLose() + " voters can fail without an outage.";
+        };
+    }
+}

@@ -1,0 +1,84 @@
+package io.shareddb.api.admin.query;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * All databases that an account sees, with their tables. Three queries, however many there are.
+ *
+ * @param items by name
+ */
+public record DatabaseList(List<Database> items) {
+    private static final String SYSTEM = "('information_schema','performance_schema','mysql','sys','shareddb')";
+
+    /**
+     * One database.
+     *
+     * @param bytes of all tables and indexes, as the engine estimates them
+     */
+    record Database(String name, long bytes, List<Table> tables) {}
+
+    /**
+     * One table.
+     *
+     * @param kind {@code table}, {@code view} or {@code sequence}
+     * @param rows as the engine estimates them
+     * @param bytes with indexes, as the engine estimates them
+     * @param columns their names, in order
+     */
+    record Table(String name, String kind, long rows, long bytes, List<String> columns) {}
+
+    public static DatabaseList read(Connection connection) throws SQLException {
+        Map<String, List<Table>> databases = new LinkedHashMap<>();
+        Sql.rows(
+                        connection,
+                        row -> row.getString(1),
+                        "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME NOT IN " + SYSTEM
+                                + " ORDER BY SCHEMA_NAME")
+                .forEach(name -> databases.put(name, new ArrayList<>()));
+        Map<String, Map<String, List<String>>> columns = columns(connection);
+        Sql.rows(
+                connection,
+                row -> {
+                    List<Table> tables = databases.get(row.getString(1));
+                    return tables == null // made at this moment
+                            || tables.add(table(row, columns.getOrDefault(row.getString(1), Map.of())));
+                },
+                "SELECT TABLE_SCHEMA, TABLE_NAME, TABLE_TYPE, TABLE_ROWS, DATA_LENGTH + INDEX_LENGTH"
+                        + " FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN " + SYSTEM
+                        + " ORDER BY TABLE_SCHEMA, TABLE_NAME");
+        return new DatabaseList(databases.entrySet().stream()
+                .map(entry -> new Database(
+                        entry.getKey(),
+                        entry.getValue().stream().mapToLong(Table::bytes).sum(),
+                        List.copyOf(entry.getValue())))
+                .toList());
+    }
+
+    private static Table table(ResultSet row, Map<String, List<String>> columns) throws SQLException {
+        String name = row.getString(2);
+        return new Table(
+                name,
+                TableStructure.kind(row.getString(3)),
+                row.getLong(4),
+                row.getLong(5),
+                columns.getOrDefault(name, List.of()));
+    }
+
+    private static Map<String, Map<String, List<String>>> columns(Connection connection) throws SQLException {
+        Map<String, Map<String, List<String>>> all = new LinkedHashMap<>();
+        Sql.rows(
+                connection,
+                row -> all.computeIfAbsent(row.getString(1), database -> new LinkedHashMap<>())
+                        .computeIfAbsent(row.getString(2), table -> new ArrayList<>())
+                        .add(row.getString(3)),
+                "SELECT TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA NOT IN "
+                        + SYSTEM + " ORDER BY TABLE_SCHEMA, TABLE_NAME, ORDINAL_POSITION");
+        return all;
+    }
+}

@@ -1,0 +1,94 @@
+package io.shareddb.api.admin.query;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.shareddb.cluster.member.ClusterJson;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One JSON document, or one JSON text a line:
+ *
+ * <pre>
+ * {"columns": […], "rows": [[1, "Ada"], …], "truncated": false, …}
+ *
+ * {"columns": […]}
+ * [1,"Ada"]
+ * {"truncated": false, …}
+ * </pre>
+ *
+ * <p>Without the last line, the rows are not all.
+ */
+public final class JsonResultWriter implements ResultWriter {
+    private final JsonGenerator out;
+    private final boolean lines;
+    private final CountingStream bytes;
+    private final long maxBytes;
+    private List<Column> columns = List.of();
+
+    /**
+     * A writer.
+     *
+     * @param lines one a line
+     * @param maxBytes when there is no room any more
+     */
+    public JsonResultWriter(OutputStream out, boolean lines, long maxBytes) throws IOException {
+        this.bytes = new CountingStream(out);
+        this.out = ClusterJson.mapper().createGenerator(bytes);
+        this.out.disable(JsonGenerator.Feature.FLUSH_PASSED_TO_STREAM);
+        this.out.setRootValueSeparator(null);
+        this.lines = lines;
+        this.maxBytes = maxBytes;
+    }
+
+    @Override
+    public void begin(List<Column> found) throws IOException {
+        columns = found;
+        out.writeStartObject();
+        out.writeObjectField("columns", found);
+        if (lines) {
+            out.writeEndObject();
+            out.writeRaw('\n');
+        } else {
+            out.writeArrayFieldStart("rows");
+        }
+    }
+
+    @Override
+    public boolean row(List<byte @Nullable []> values) throws IOException {
+        out.writeStartArray();
+        for (int i = 0; i < values.size(); i++) {
+            Values.write(out, columns.get(i).form(), values.get(i));
+        }
+        out.writeEndArray();
+        if (lines) {
+            out.writeRaw('\n');
+        }
+        return bytes.count() < maxBytes;
+    }
+
+    @Override
+    public void end(Summary summary) throws IOException {
+        if (lines) {
+            out.writeStartObject();
+        } else {
+            out.writeEndArray();
+        }
+        out.writeBooleanField("truncated", summary.truncated());
+        Long changed = summary.changedRows();
+        if (changed != null) {
+            out.writeNumberField("changedRows", changed);
+            out.writeStringField("insertId", summary.insertId());
+        }
+        out.writeNumberField("millis", summary.millis());
+        out.writeStringField("node", summary.origin().node());
+        out.writeStringField("role", summary.origin().role());
+        out.writeStringField("seq", summary.origin().seq());
+        out.writeEndObject();
+        if (lines) {
+            out.writeRaw('\n');
+        }
+        out.flush();
+    }
+}

@@ -1,0 +1,88 @@
+package io.shareddb.api.admin.query;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * What {@code POST /v1/query} is asked.
+ *
+ * @param limit rows at most; 0 for all
+ * @param atSeq the transaction whose state is read; empty for the present
+ */
+public record QueryRequest(NamedParameters statement, SqlConnections.Options options, int limit, String atSeq) {
+    private static final Set<String> FIELDS =
+            Set.of("sql", "parameters", "database", "consistency", "write", "limit", "timeoutSeconds", "atSeq");
+    private static final Set<String> CONSISTENCIES = Set.of("", "eventual", "session", "node", "strong");
+    private static final int USUAL_TIMEOUT_SECONDS = 60;
+    private static final int MAX_TIMEOUT_SECONDS = 3600;
+
+    /**
+     * Reads the body.
+     *
+     * @param usualLimit if the request names none
+     */
+    public static QueryRequest of(Caller caller, InputStream json, int usualLimit) {
+        JsonNode body = Values.read(json);
+        body.fieldNames()
+                .forEachRemaining(name -> check(FIELDS.contains(name), name + " (expected: one of " + FIELDS + ")"));
+        String sql = text(body, "sql");
+        check(!sql.isBlank(), "sql: empty (expected: a statement)");
+
+        String consistency = text(body, "consistency");
+        check(
+                CONSISTENCIES.contains(consistency),
+                "consistency: " + consistency + " (expected: eventual, session, node or strong)");
+        boolean write = body.path("write").asBoolean(false);
+        if (write && !caller.scope().includes(Scope.WRITE)) {
+            throw new ProblemException(Problem.forbidden(caller.name() + " has read-only access"));
+        }
+        String atSeq = text(body, "atSeq");
+        check(!write || atSeq.isEmpty(), "a point-in-time query cannot write (expected: either write or atSeq)");
+        JsonNode parameters = body.path("parameters");
+        check(
+                parameters.isMissingNode() || parameters.isNull() || parameters.isContainerNode(),
+                "parameters (expected: {\"name\": value} or [value])");
+        return new QueryRequest(
+                NamedParameters.of(sql, parameters),
+                new SqlConnections.Options(
+                        text(body, "database"),
+                        write,
+                        consistency,
+                        Duration.ofSeconds(
+                                number(body, "timeoutSeconds", USUAL_TIMEOUT_SECONDS, 1, MAX_TIMEOUT_SECONDS))),
+                number(body, "limit", usualLimit, 0, Integer.MAX_VALUE - 1),
+                atSeq);
+    }
+
+    private static void check(boolean valid, String problem) {
+        if (!valid) {
+            throw new ProblemException(Problem.badRequest(problem));
+        }
+    }
+
+    private static String text(JsonNode body, String name) {
+        JsonNode value = body.path(name);
+        check(value.isMissingNode() || value.isNull() || value.isTextual(), name + ": " + value + " (expected: text)");
+        return value.asText("");
+    }
+
+    private static int number(JsonNode body, String name, int otherwise, int least, int most) {
+        JsonNode value = body.path(name);
+        if (value.isMissingNode() || value.isNull()) {
+            return otherwise;
+        }
+        check(
+                value.isIntegralNumber()
+                        && value.canConvertToInt()
+                        && value.intValue() >= least
+                        && value.intValue() <= most,
+                name + ": " + value + " (expected: " + least + " to " + most + ")");
+        return value.intValue();
+    }
+}

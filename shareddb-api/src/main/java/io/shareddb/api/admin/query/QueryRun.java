@@ -1,0 +1,152 @@
+package io.shareddb.api.admin.query;
+
+import java.io.IOException;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Executes one statement and writes what it gives. One thread, one use. */
+public final class QueryRun {
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    /** How long the engine waits for a client that does not take its rows. */
+    private static final int SLOW_READER_SECONDS = 600;
+
+    private final SqlSession session;
+    private final QueryRequest request;
+    private final long started = System.nanoTime();
+
+    public QueryRun(SqlSession session, QueryRequest request) {
+        this.session = session;
+        this.request = request;
+    }
+
+    /** A statement that was executed. */
+    public interface Executed {
+        /** Writes what it gave. */
+        void writeTo(ResultWriter writer) throws SQLException, IOException;
+    }
+
+    /**
+     * Executes; what fails later is a row that cannot be read.
+     *
+     * @throws SQLException as the database says
+     */
+    public Executed execute() throws SQLException {
+        try (Statement settings = session.connection().createStatement()) {
+            settings.execute("SET SESSION net_write_timeout = " + SLOW_READER_SECONDS
+                    // One row more tells that there are more, another one that the statement has a LIMIT of its own.
+                    + (request.options().write() || request.limit() == 0
+                            ? ""
+                            : ", sql_select_limit = " + (request.limit() + 2L)));
+        }
+        PreparedStatement statement =
+                session.connection().prepareStatement(request.statement().sql(), Statement.RETURN_GENERATED_KEYS);
+        request.statement().bind(statement);
+        boolean rows = execute(statement);
+        return writer -> {
+            try (statement) {
+                if (rows) {
+                    writeRows(statement, writer);
+                } else {
+                    writer.begin(List.of());
+                    long changed = statement.getLargeUpdateCount();
+                    writer.end(summary(false, changed, insertId(statement)));
+                }
+            }
+        };
+    }
+
+    private boolean execute(PreparedStatement statement) throws SQLException {
+        try {
+            return statement.execute();
+        } catch (SQLException e) {
+            SqlProblems.checkFirstWord(request.statement().sql(), e);
+            throw e;
+        }
+    }
+
+    private static @Nullable String insertId(Statement statement) throws SQLException {
+        try (ResultSet generated = statement.getGeneratedKeys()) {
+            return generated.next() ? generated.getString(1) : null;
+        }
+    }
+
+    private void writeRows(Statement statement, ResultWriter writer) throws SQLException, IOException {
+        boolean truncated = false;
+        try (ResultSet rows = statement.getResultSet()) {
+            int columns = writeHead(rows.getMetaData(), writer);
+            boolean room = true;
+            long count = 0;
+            while (!truncated && rows.next()) {
+                truncated = !room || (request.limit() > 0 && count == request.limit());
+                if (!truncated) {
+                    count++;
+                    room = writer.row(values(rows, columns));
+                }
+            }
+            if (truncated && !request.options().write() && rows.next()) {
+                session.cancel(); // the rest would be read, and there may be much of it
+            }
+        } catch (IOException | RuntimeException e) { // the client is gone
+            session.abandon();
+            throw e;
+        } catch (SQLException e) {
+            if (!truncated) {
+                throw e;
+            }
+        }
+        if (session.isExpired() && !request.options().write()) { // MySQL ends some statements without an error
+            throw new SQLTimeoutException("the statement was killed at its time limit");
+        }
+        truncated |= hasMoreRows(statement);
+        writer.end(summary(truncated, null, null));
+    }
+
+    /** Of a procedure, whose first result was written; to the end, so that its errors are heard. */
+    private static boolean hasMoreRows(Statement statement) throws SQLException {
+        boolean more = false;
+        while (true) {
+            if (statement.getMoreResults()) {
+                more = true;
+            } else if (statement.getLargeUpdateCount() == -1) {
+                return more;
+            }
+        }
+    }
+
+    private static int writeHead(ResultSetMetaData about, ResultWriter writer) throws SQLException, IOException {
+        List<Column> columns = new ArrayList<>();
+        for (int i = 1; i <= about.getColumnCount(); i++) {
+            String name = Objects.requireNonNullElse(about.getColumnLabel(i), ""); // as of SELECT ''
+            columns.add(new Column(name, about.getColumnTypeName(i).toLowerCase(Locale.ROOT)));
+        }
+        writer.begin(columns);
+        return columns.size();
+    }
+
+    private static List<byte @Nullable []> values(ResultSet row, int columns) throws SQLException {
+        List<byte @Nullable []> values = new ArrayList<>(columns);
+        for (int i = 1; i <= columns; i++) {
+            values.add(row.getBytes(i));
+        }
+        return values;
+    }
+
+    private ResultWriter.Summary summary(boolean truncated, @Nullable Long changed, @Nullable String insertId)
+            throws SQLException {
+        return new ResultWriter.Summary(truncated, changed, insertId, millis(), session.origin());
+    }
+
+    private double millis() {
+        return Math.round((System.nanoTime() - started) / NANOS_PER_MILLI * 10) / 10.0;
+    }
+}

@@ -1,0 +1,41 @@
+package io.shareddb.api.admin.query;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Small helpers for statements of our own. Stateless. */
+final class Sql {
+    /** Makes a value of each row. */
+    @FunctionalInterface
+    interface RowMapper<T> {
+        T map(ResultSet row) throws SQLException;
+    }
+
+    private Sql() {}
+
+    /** A name in backticks, whatever it is. */
+    static String name(String name) {
+        return "`" + name.replace("`", "``") + "`";
+    }
+
+    /** Reads all rows. */
+    static <T> List<T> rows(Connection connection, RowMapper<T> mapper, String sql, String... parameters)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setString(i + 1, parameters[i]);
+            }
+            List<T> all = new ArrayList<>();
+            try (ResultSet rows = statement.executeQuery()) {
+                while (rows.next()) {
+                    all.add(mapper.map(rows));
+                }
+            }
+            return all;
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.shareddb.api.admin.query;
+
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import java.sql.SQLException;
+import java.util.Set;
+
+/** Errors of the database as problems. Their code is what MySQL's own client shows. Stateless. */
+public final class SqlProblems {
+    private static final int READ_ONLY_TRANSACTION = 1792;
+    private static final int SYNTAX = 1064;
+    private static final String MANUAL = "; check the manual";
+
+    /** Database, table, column, routine, privilege of another kind, somebody else's session. */
+    private static final Set<Integer> DENIED = Set.of(1044, 1095, 1142, 1143, 1227, 1370, 1410, 1419);
+
+    private static final Set<Integer> LOGIN = Set.of(1045, 1698, 1862, 3118, 4151);
+
+    private SqlProblems() {}
+
+    /** With the status that fits the error. */
+    public static ProblemException of(SQLException error) {
+        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ProblemException refusal) { // of the session, which the driver has wrapped
+                return refusal;
+            }
+        }
+        return new ProblemException(problem(error));
+    }
+
+    /** Ends the request with a syntax error if {@code sql} was refused as a write, but is no statement at all. */
+    static void checkFirstWord(String sql, SQLException error) {
+        if (error.getErrorCode() == READ_ONLY_TRANSACTION) {
+            StatementKeywords.unknownFirstWord(sql).ifPresent(word -> {
+                throw new ProblemException(new Problem(
+                        400,
+                        "ERROR " + SYNTAX + " (42000)",
+                        "You have an error in your SQL syntax",
+                        "no statement begins with '" + word + "'"));
+            });
+        }
+    }
+
+    static Problem problem(SQLException error) {
+        String message = String.valueOf(error.getMessage());
+        String state = error.getSQLState() == null ? "" : error.getSQLState();
+        String code = "ERROR " + error.getErrorCode() + " (" + (state.isEmpty() ? "HY000" : state) + ")";
+        int number = error.getErrorCode();
+        if (number == READ_ONLY_TRANSACTION) {
+            return new Problem(
+                    403,
+                    "read-only",
+                    "This statement may modify data",
+                    "a request without \"write\": true can run only a single read-only statement",
+                    "Allow writes to run this statement.");
+        }
+        if (number == SYNTAX && message.contains(MANUAL)) {
+            int near = message.indexOf("near '");
+            return new Problem(
+                    400,
+                    code,
+                    message.substring(0, message.indexOf(MANUAL)),
+                    near < 0 ? message : message.substring(near));
+        }
+        Problem problem = new Problem(status(number, state), code, message, "the engine returned an error");
+        if (state.equals("40001")) {
+            return problem.withRemedy("Nothing was changed. Try again.");
+        }
+        if (state.startsWith("08")) {
+            return problem.withRemedy("If the statement was a write, check whether it was committed before you retry.");
+        }
+        return DENIED.contains(number)
+                ? problem.withRemedy("Use an account with the required privilege, or grant the privilege.")
+                : problem;
+    }
+
+    private static int status(int number, String state) {
+        if (LOGIN.contains(number)) {
+            return 401;
+        }
+        if (DENIED.contains(number)) {
+            return 403;
+        }
+        if (state.startsWith("23")) {
+            return 409;
+        }
+        boolean later = state.startsWith("08") || state.equals("40001") || number == 1290 || number == 1040;
+        return later ? 503 : 400;
+    }
+}

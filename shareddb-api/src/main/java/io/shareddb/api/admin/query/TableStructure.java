@@ -1,0 +1,291 @@
+package io.shareddb.api.admin.query;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a table is made of, as the catalogue has it. Immutable.
+ *
+ * @param kind {@code table}, {@code view} or {@code sequence}
+ * @param engine null for views
+ * @param charset the default one; null for views
+ * @param created null where the engine does not know
+ * @param rows as the engine estimates them
+ * @param key columns that tell rows apart: the primary key, else a unique one without NULL; empty for none
+ * @param readOnly why single rows cannot be changed; null if they can
+ */
+public record TableStructure(
+        String database,
+        String name,
+        String kind,
+        @Nullable String engine,
+        @Nullable String charset,
+        @Nullable String created,
+        long rows,
+        List<String> key,
+        @Nullable String readOnly,
+        List<Field> columns,
+        List<Index> indexes,
+        List<ForeignKey> foreignKeys) {
+    /** The catalogue compares names without regard to case, which tables can differ by. */
+    private static final String OF_TABLE = " WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?"
+            + " AND CAST(TABLE_SCHEMA AS BINARY) = ? AND CAST(TABLE_NAME AS BINARY) = ?";
+
+    private static final String WITHOUT_KEY =
+            "the table has no primary key and no unique key on NOT NULL columns, so its rows" + " cannot be identified";
+
+    /**
+     * A column.
+     *
+     * @param type for example {@code int(10) unsigned}
+     * @param standard its default, as text or as an expression; null for none, or for NULL
+     * @param extra for example {@code auto_increment}; null for nothing
+     * @param charset the character set; null if the column has none
+     */
+    record Field(
+            String name,
+            String type,
+            boolean nullable,
+            @JsonProperty("default") @Nullable String standard,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String extra,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            String comment,
+
+            @JsonIgnore @Nullable String charset) {
+        @JsonIgnore
+        ColumnForm form() {
+            return ColumnForm.of(type);
+        }
+
+        /** Tells whether different values can have the same Unicode text, such as {@code ?} for unmapped bytes. */
+        boolean mayLoseCharacters() {
+            return charset != null && !charset.matches("utf8.*|latin1|binary");
+        }
+
+        /** Returns a condition that holds if the Unicode text of the value converts back to the same bytes. */
+        String survivesConversion() {
+            return "CAST(CONVERT(CONVERT(" + Sql.name(name) + " USING utf8mb4) USING " + charset
+                    + ") AS BINARY) <=> CAST(" + Sql.name(name) + " AS BINARY)";
+        }
+
+        /** Whether it is of the types for long values. */
+        boolean holdsLongValues() {
+            return Stream.of("text", "blob", "json").anyMatch(type.split("[( ]", 2)[0]::endsWith);
+        }
+    }
+
+    /** An index; parts that are expressions are in parentheses. */
+    record Index(String name, List<String> columns, boolean unique) {}
+
+    /**
+     * A foreign key.
+     *
+     * @param references for example {@code shop.customers (id)}
+     */
+    record ForeignKey(String name, List<String> columns, String references, String onDelete, String onUpdate) {
+        /** With a further column, of {@code next}. */
+        private ForeignKey and(ForeignKey next) {
+            List<String> all = new ArrayList<>(columns);
+            all.addAll(next.columns());
+            String column = next.references().substring(next.references().lastIndexOf('(') + 1);
+            String before = references.substring(0, references.length() - 1);
+            return new ForeignKey(name, all, before + ", " + column, onDelete, onUpdate);
+        }
+    }
+
+    static String kind(String type) {
+        return type.contains("VIEW") ? "view" : type.equals("SEQUENCE") ? "sequence" : "table";
+    }
+
+    /**
+     * Looks a table up.
+     *
+     * @throws ProblemException if there is none of this very name that the account sees
+     */
+    public static TableStructure read(Connection connection, String database, String name) throws SQLException {
+        boolean mariaDb = connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
+        List<Field> columns = Sql.rows(
+                connection,
+                row -> field(row, mariaDb),
+                "SELECT COLUMN_NAME, COLUMN_TYPE, IS_NULLABLE, COLUMN_DEFAULT, EXTRA, COLUMN_COMMENT,"
+                        + " CHARACTER_SET_NAME FROM information_schema.COLUMNS" + OF_TABLE
+                        + " ORDER BY ORDINAL_POSITION",
+                database,
+                name,
+                database,
+                name);
+        List<Index> indexes = indexes(connection, database, name);
+        List<String> key = key(indexes, columns);
+        List<TableStructure> found = Sql.rows(
+                connection,
+                row -> {
+                    String kind = kind(row.getString(1));
+                    String collation = row.getString(3);
+                    long created = row.getLong(4);
+                    return new TableStructure(
+                            database,
+                            name,
+                            kind,
+                            row.getString(2),
+                            collation == null ? null : collation.split("_", 2)[0],
+                            created == 0 ? null : Instant.ofEpochSecond(created).toString(),
+                            row.getLong(5),
+                            key,
+                            kind.equals("table") ? (key.isEmpty() ? WITHOUT_KEY : null) : "the object is a " + kind,
+                            columns,
+                            indexes,
+                            List.of());
+                },
+                "SELECT TABLE_TYPE, ENGINE, TABLE_COLLATION, UNIX_TIMESTAMP(CREATE_TIME), TABLE_ROWS"
+                        + " FROM information_schema.TABLES" + OF_TABLE,
+                database,
+                name,
+                database,
+                name);
+        if (found.isEmpty() || columns.isEmpty()) {
+            throw new ProblemException(new Problem(
+                    404,
+                    "no-such-table",
+                    "Table " + database + "." + name + " does not exist",
+                    "the table may have been dropped or renamed, or the account has no privileges on it"));
+        }
+        return found.get(0);
+    }
+
+    private static Field field(ResultSet row, boolean mariaDb) throws SQLException {
+        String standard = row.getString(4);
+        String extra = row.getString(5);
+        String comment = row.getString(6);
+        return new Field(
+                row.getString(1),
+                row.getString(2),
+                row.getString(3).equals("YES"),
+                standard != null && mariaDb ? unquoted(standard) : standard,
+                extra == null || extra.isEmpty() ? null : extra,
+                comment == null || comment.isEmpty() ? null : comment,
+                row.getString(7));
+    }
+
+    /** MariaDB gives defaults as SQL: {@code 'new'}, {@code NULL}. */
+    private static @Nullable String unquoted(String sql) {
+        if (sql.equals("NULL")) {
+            return null;
+        }
+        boolean quoted = sql.length() > 1 && sql.startsWith("'") && sql.endsWith("'");
+        return quoted ? sql.substring(1, sql.length() - 1).replace("''", "'") : sql;
+    }
+
+    private record Part(String index, boolean unique, String column) {}
+
+    private static List<Index> indexes(Connection connection, String database, String name) throws SQLException {
+        Map<String, List<Part>> parts = new LinkedHashMap<>();
+        for (Part part : Sql.rows(
+                connection,
+                row -> new Part(
+                        row.getString(1),
+                        row.getInt(2) == 0,
+                        Optional.ofNullable(row.getString(3)).orElse("(expression)")),
+                "SELECT INDEX_NAME, NON_UNIQUE, COLUMN_NAME FROM information_schema.STATISTICS" + OF_TABLE
+                        + " ORDER BY INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX",
+                database,
+                name,
+                database,
+                name)) {
+            parts.computeIfAbsent(part.index(), index -> new ArrayList<>()).add(part);
+        }
+        return parts.values().stream()
+                .map(index -> new Index(
+                        index.get(0).index(),
+                        index.stream().map(Part::column).toList(),
+                        index.get(0).unique()))
+                .toList();
+    }
+
+    private static List<String> key(List<Index> indexes, List<Field> columns) {
+        List<String> certain = columns.stream()
+                .filter(column -> !column.nullable())
+                .map(Field::name)
+                .toList();
+        return indexes.stream()
+                .filter(index -> index.unique() && certain.containsAll(index.columns()))
+                .findFirst() // the primary one stands in front
+                .map(Index::columns)
+                .orElse(List.of());
+    }
+
+    /** The same with its foreign keys, which only people want to see. */
+    public TableStructure withForeignKeys(Connection connection) throws SQLException {
+        Map<String, ForeignKey> keys = new LinkedHashMap<>();
+        Sql.rows(
+                connection,
+                row -> keys.merge(
+                        row.getString(1),
+                        new ForeignKey(
+                                row.getString(1),
+                                List.of(row.getString(2)),
+                                row.getString(3) + "." + row.getString(4) + " (" + row.getString(5) + ")",
+                                row.getString(6),
+                                row.getString(7)),
+                        ForeignKey::and),
+                "SELECT k.CONSTRAINT_NAME, k.COLUMN_NAME, k.REFERENCED_TABLE_SCHEMA, k.REFERENCED_TABLE_NAME,"
+                        + " k.REFERENCED_COLUMN_NAME, r.DELETE_RULE, r.UPDATE_RULE"
+                        + " FROM information_schema.KEY_COLUMN_USAGE k JOIN information_schema.REFERENTIAL_CONSTRAINTS r"
+                        + " ON r.CONSTRAINT_SCHEMA = k.CONSTRAINT_SCHEMA AND r.CONSTRAINT_NAME = k.CONSTRAINT_NAME"
+                        + " AND r.TABLE_NAME = k.TABLE_NAME"
+                        + " WHERE k.TABLE_SCHEMA = ? AND k.TABLE_NAME = ? AND r.CONSTRAINT_SCHEMA = ? AND r.TABLE_NAME = ?"
+                        + " AND k.REFERENCED_TABLE_NAME IS NOT NULL ORDER BY k.CONSTRAINT_NAME, k.ORDINAL_POSITION",
+                database,
+                name,
+                database,
+                name);
+        return new TableStructure(
+                database,
+                name,
+                kind,
+                engine,
+                charset,
+                created,
+                rows,
+                key,
+                readOnly,
+                columns,
+                indexes,
+                List.copyOf(keys.values()));
+    }
+
+    /** In SQL. */
+    String sqlName() {
+        return Sql.name(database) + "." + Sql.name(name);
+    }
+
+    /** The column of this very name; ends the request if there is none. */
+    Field column(String column) {
+        return columns.stream()
+                .filter(one -> one.name().equals(column))
+                .findFirst()
+                .orElseThrow(() -> new ProblemException(new Problem(
+                        400,
+                        "no-such-column",
+                        "Column " + column + " does not exist",
+                        database + "." + name + " has "
+                                + String.join(
+                                        ", ", columns.stream().map(Field::name).toList()))));
+    }
+}

@@ -1,0 +1,184 @@
+package io.shareddb.api.admin.query;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.CoderResult;
+import java.nio.charset.StandardCharsets;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.Base64;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Values between the engine's text form and JSON, without loss in either direction. What has no other form is
+ * <code>{"base64": "…"}</code>: text that is no valid UTF-8 comes so, and any value may be given so. Stateless.
+ */
+public final class Values {
+    static final String BASE64 = "base64";
+
+    private static final Pattern ZEROFILL = Pattern.compile("^0+(?=\\d)"); // which JSON forbids
+    private static final int PIECE_CHARACTERS = 4096;
+    private static final BigInteger LARGEST_NUMBER = BigInteger.TWO.pow(53);
+    private static final int LARGEST_EXPONENT = 400; // of what a column can hold; text of others would take the heap
+
+    private static final JsonMapper EXACT = JsonMapper.builder()
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .enable(DeserializationFeature.USE_BIG_INTEGER_FOR_INTS)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
+
+    private Values() {}
+
+    /** Reads a request's body without rounding its numbers; ends the request if it is no JSON object. */
+    public static JsonNode read(InputStream body) {
+        try {
+            JsonNode json = EXACT.readTree(body);
+            if (json != null && json.isObject()) {
+                return json;
+            }
+        } catch (IOException e) {
+            throw new ProblemException(Problem.badRequest("the request body is not valid JSON: "
+                    + String.valueOf(e.getMessage()).lines().findFirst().orElse("")));
+        }
+        throw new ProblemException(Problem.badRequest("the request body is not a JSON object"));
+    }
+
+    /** A value as {@link #write} writes it. */
+    static JsonNode json(ColumnForm form, byte @Nullable [] value) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator out = EXACT.createGenerator(bytes)) {
+            write(out, form, value);
+        }
+        return EXACT.readTree(bytes.toByteArray());
+    }
+
+    /** Writes a value as the engine sent it. Makes no copy of text or bytes, which may take megabytes. */
+    static void write(JsonGenerator out, ColumnForm form, byte @Nullable [] value) throws IOException {
+        if (value == null) {
+            out.writeNull();
+            return;
+        }
+        switch (form) {
+            case INTEGER -> writeInteger(out, new BigInteger(ascii(value)));
+            case BIT -> writeInteger(out, new BigInteger(1, value));
+            case FLOAT -> out.writeNumber(ZEROFILL.matcher(ascii(value)).replaceFirst(""));
+            case DECIMAL -> out.writeString(ascii(value));
+            case BINARY -> out.writeBinary(value);
+            case JSON, TEXT -> writeText(out, value);
+        }
+    }
+
+    private static String ascii(byte[] value) {
+        return new String(value, StandardCharsets.US_ASCII);
+    }
+
+    private static void writeInteger(JsonGenerator out, BigInteger value) throws IOException {
+        if (value.abs().compareTo(LARGEST_NUMBER) <= 0) {
+            out.writeNumber(value.longValueExact());
+        } else {
+            out.writeString(value.toString());
+        }
+    }
+
+    private static void writeText(JsonGenerator out, byte[] value) throws IOException {
+        if (isUtf8(value)) {
+            out.writeUTF8String(value, 0, value.length);
+        } else {
+            out.writeStartObject();
+            out.writeBinaryField(BASE64, value);
+            out.writeEndObject();
+        }
+    }
+
+    /** Null if it is no valid UTF-8. */
+    static @Nullable String text(byte[] value) {
+        return isUtf8(value) ? new String(value, StandardCharsets.UTF_8) : null;
+    }
+
+    private static boolean isUtf8(byte[] value) {
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder(); // reports what is malformed
+        ByteBuffer bytes = ByteBuffer.wrap(value);
+        CharBuffer piece = CharBuffer.allocate(Math.min(value.length, PIECE_CHARACTERS));
+        CoderResult result;
+        do {
+            result = decoder.decode(bytes, piece.clear(), true);
+        } while (result.isOverflow());
+        return !result.isError();
+    }
+
+    /**
+     * Gives a statement a value.
+     *
+     * @param name of the column or parameter, for people
+     * @param form of the column; {@link ColumnForm#TEXT} for parameters
+     * @throws ProblemException if the value cannot be one
+     */
+    static void bind(PreparedStatement statement, int index, String name, ColumnForm form, JsonNode value)
+            throws SQLException {
+        if (value.isNull()) {
+            statement.setNull(index, Types.NULL);
+        } else if (value.isBoolean()) {
+            statement.setInt(index, value.booleanValue() ? 1 : 0);
+        } else if (value.isNumber() && form == ColumnForm.FLOAT) {
+            statement.setDouble(index, value.doubleValue()); // as a decimal number it might have too many digits
+        } else if (value.isNumber()) {
+            statement.setBigDecimal(index, number(name, value.decimalValue()));
+        } else if (value.isTextual()) {
+            bindText(statement, index, name, form, value.textValue());
+        } else if (value.isObject() && value.size() == 1 && value.path(BASE64).isTextual()) {
+            statement.setBytes(index, bytes(name, value.path(BASE64).textValue()));
+        } else if (form == ColumnForm.JSON || form == ColumnForm.TEXT) { // MariaDB keeps JSON in columns of text
+            statement.setString(index, value.toString());
+        } else {
+            throw new ProblemException(Problem.badRequest(name + ": " + value.getNodeType()
+                    + " (expected: null, a string, a number, a boolean or {\"base64\": \"…\"})"));
+        }
+    }
+
+    private static void bindText(PreparedStatement statement, int index, String name, ColumnForm form, String text)
+            throws SQLException {
+        switch (form) {
+            case BINARY -> statement.setBytes(index, bytes(name, text));
+            case BIT -> statement.setBigDecimal(index, bits(name, text));
+            default -> statement.setString(index, text);
+        }
+    }
+
+    private static BigDecimal number(String name, BigDecimal value) {
+        if (Math.abs((long) value.precision() - value.scale()) > LARGEST_EXPONENT
+                || Math.abs((long) value.scale()) > LARGEST_EXPONENT) {
+            throw new ProblemException(Problem.badRequest(name + ": the number has too many digits"));
+        }
+        return value;
+    }
+
+    private static BigDecimal bits(String name, String text) {
+        try {
+            return number(name, new BigDecimal(new BigInteger(text)));
+        } catch (NumberFormatException e) {
+            throw new ProblemException(Problem.badRequest(name + ": " + text + " (expected: an integer)"));
+        }
+    }
+
+    static byte[] bytes(String name, String base64) {
+        try {
+            return Base64.getDecoder().decode(base64);
+        } catch (IllegalArgumentException e) {
+            throw new ProblemException(Problem.badRequest(name + ": invalid Base64: " + e.getMessage()));
+        }
+    }
+}

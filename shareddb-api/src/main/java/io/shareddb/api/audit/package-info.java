@@ -1,5 +1,0 @@
-/** Who changed what through the management API, in a log that shows if somebody tampers with it. */
-@NullMarked
-package io.shareddb.api.audit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,209 @@
+package io.shareddb.api.http.auth;
+
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.access.ApiToken;
+import io.shareddb.api.admin.access.ApiTokens;
+import io.shareddb.api.admin.access.BrowserSession;
+import io.shareddb.api.admin.access.BrowserSessions;
+import io.shareddb.api.admin.access.DatabaseAccounts;
+import io.shareddb.api.admin.access.LocalToken;
+import io.shareddb.api.admin.access.Logins;
+import io.shareddb.api.admin.access.Sealer;
+import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.http.endpoint.Authenticator;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.handlers.Cookie;
+import io.undertow.util.AttachmentKey;
+import io.undertow.util.HeaderValues;
+import io.undertow.util.Headers;
+import io.undertow.util.HttpString;
+import io.undertow.util.Methods;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Clock;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Finds out who asks the management API, by the first of these that a request has. Thread-safe.
+ *
+ * <pre>
+ * Authorization: Bearer local-…     who can read the node's directory, on its machine: everything
+ * Authorization: Bearer sdb_…       a program with a token
+ * Authorization: Basic …            a database account
+ * Cookie: shareddb-session=…        a database account that logged in with POST /v1/login; what changes something
+ *                                   needs X-CSRF-Token as well, with the value of the cookie shareddb-csrf
+ * </pre>
+ */
+public final class AccessControl implements Authenticator {
+    public static final String SESSION_COOKIE = "shareddb-session";
+    public static final String CSRF_COOKIE = "shareddb-csrf";
+    private static final HttpString CSRF_TOKEN = new HttpString("X-CSRF-Token");
+    private static final AttachmentKey<Problem> REFUSAL = AttachmentKey.create(Problem.class);
+
+    private static final int MAX_PROGRAM = 40;
+
+    private final LocalToken local;
+    private final ApiTokens tokens;
+    private final BrowserSessions sessions;
+    private final Logins logins;
+
+    /**
+     * Of one node.
+     *
+     * @param sealer of the cluster, for cookies
+     * @param tables keep logouts
+     */
+    public AccessControl(
+            LocalToken local, ApiTokens tokens, Sealer sealer, ClusterTables tables, DatabaseAccounts accounts) {
+        this.local = local;
+        this.tokens = tokens;
+        this.sessions = new BrowserSessions(sealer, tables, Clock.systemUTC());
+        this.logins = new Logins(accounts, System::nanoTime);
+    }
+
+    public BrowserSessions sessions() {
+        return sessions;
+    }
+
+    public Logins logins() {
+        return logins;
+    }
+
+    static InetAddress client(HttpServerExchange exchange) {
+        return exchange.getSourceAddress().getAddress();
+    }
+
+    private static Caller caller(String name, Scope scope, HttpServerExchange exchange, Caller.Login login) {
+        return new Caller(name, scope, client(exchange).getHostAddress(), login);
+    }
+
+    @Override
+    public Caller authenticate(HttpServerExchange exchange) {
+        HeaderValues authorization = exchange.getRequestHeaders().get(Headers.AUTHORIZATION);
+        if (authorization != null) {
+            return authorized(exchange, String.join(", ", authorization));
+        }
+        Caller nobody = new Caller("", Scope.NONE, client(exchange).getHostAddress(), null);
+        Optional<BrowserSession> session = session(exchange);
+        if (session.isEmpty()) {
+            return nobody;
+        }
+        if (changes(exchange)
+                && !same(
+                        session.get().csrfToken(),
+                        String.valueOf(exchange.getRequestHeaders().getFirst(CSRF_TOKEN)))) {
+            exchange.putAttachment(
+                    REFUSAL,
+                    new Problem(
+                            403,
+                            "csrf-token",
+                            "Invalid CSRF token",
+                            "X-CSRF-Token: missing or wrong (expected: the value of the cookie " + CSRF_COOKIE + ")"));
+            return nobody;
+        }
+        Caller.Login login = session.get().login();
+        try {
+            Scope scope = logins.check(login, client(exchange), session.get().scope());
+            return caller(login.user(), scope, exchange, login);
+        } catch (ProblemException e) { // the password was changed, say: he may log in again
+            exchange.putAttachment(REFUSAL, e.problem());
+            return nobody;
+        }
+    }
+
+    /** The one that the request's cookie tells of. */
+    public Optional<BrowserSession> session(HttpServerExchange exchange) {
+        Cookie cookie = exchange.getRequestCookie(SESSION_COOKIE);
+        return cookie == null ? Optional.empty() : sessions.open(cookie.getValue());
+    }
+
+    private static boolean changes(HttpServerExchange exchange) {
+        HttpString method = exchange.getRequestMethod();
+        return !method.equals(Methods.GET) && !method.equals(Methods.HEAD);
+    }
+
+    private static boolean same(String one, String other) {
+        return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Caller authorized(HttpServerExchange exchange, String authorization) {
+        int blank = authorization.indexOf(' ');
+        String scheme = authorization.substring(0, Math.max(0, blank)).toLowerCase(Locale.ROOT);
+        String value = authorization.substring(blank + 1).strip();
+        return switch (scheme) {
+            case "bearer" -> bearer(exchange, value);
+            case "basic" -> {
+                Caller.Login login = basic(value);
+                yield caller(login.user(), logins.check(login, client(exchange), null), exchange, login);
+            }
+            default -> throw new ProblemException(Problem.unauthorized("Authorization: expected Basic or Bearer"));
+        };
+    }
+
+    private Caller bearer(HttpServerExchange exchange, String token) {
+        if (client(exchange).isLoopbackAddress() && local.matches(token)) {
+            return new Caller("local", Scope.ADMIN, client(exchange).getHostAddress(), null);
+        }
+        Optional<ApiToken> known = tokens.find(token);
+        if (known.isPresent()) {
+            return new Caller(
+                    known.get().name(), known.get().granted(), client(exchange).getHostAddress(), null);
+        }
+        throw new ProblemException(new Problem(
+                401,
+                "wrong-token",
+                "Unknown API token",
+                "the API token was revoked, has expired, or belongs to another cluster"));
+    }
+
+    private static Caller.Login basic(String encoded) {
+        try {
+            String text = new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8);
+            int colon = text.indexOf(':');
+            if (colon >= 0) {
+                return new Caller.Login(text.substring(0, colon), text.substring(colon + 1));
+            }
+        } catch (IllegalArgumentException e) {
+            // told below
+        }
+        throw new ProblemException(
+                Problem.unauthorized("Authorization: malformed Basic credentials (expected: user:password in Base64)"));
+    }
+
+    @Override
+    public String program(HttpServerExchange exchange) {
+        if (!exchange.getRequestHeaders().contains(Headers.AUTHORIZATION)
+                && exchange.getRequestCookie(SESSION_COOKIE) != null) {
+            return "web UI";
+        }
+        String program = String.valueOf(exchange.getRequestHeaders().getFirst(Headers.USER_AGENT));
+        return program.codePoints()
+                .takeWhile(character -> character > ' ' && character < 0x7f)
+                .limit(MAX_PROGRAM)
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
+    }
+
+    /** Browsers would ask for a password in a window of their own if Basic were offered. */
+    @Override
+    public Problem refusal(HttpServerExchange exchange, Endpoint endpoint) {
+        Problem known = exchange.getAttachment(REFUSAL);
+        if (known != null) {
+            return known;
+        }
+        exchange.getResponseHeaders().add(Headers.WWW_AUTHENTICATE, "Bearer realm=\"Shared DB\"");
+        String remedy = "log in with a database account, or send an API token";
+        if (client(exchange).isLoopbackAddress()) {
+            exchange.getResponseHeaders().add(Headers.WWW_AUTHENTICATE, local.challenge());
+            remedy += "; on this machine, the node's user and root can use the token in " + local.file();
+        }
+        return Authenticator.super.refusal(exchange, endpoint).withRemedy(remedy);
+    }
+}

@@ -1,0 +1,168 @@
+package io.shareddb.api.http.auth;
+
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.access.Sealer;
+import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.protocol.auth.Digests;
+import java.io.IOException;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLIntegrityConstraintViolationException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes a request with an {@code Idempotency-Key} at most once in a day, whichever nodes are asked. The key is
+ * committed before the request runs, and its encrypted response afterwards. A key without a response means that the
+ * outcome is unknown, and the caller is told so. Thread-safe; blocks.
+ *
+ * @see <a href="https://datatracker.ietf.org/doc/draft-ietf-httpapi-idempotency-key-header/">the IETF draft</a>
+ */
+public final class IdempotencyKeys {
+    private static final Logger log = LoggerFactory.getLogger(IdempotencyKeys.class);
+    private static final Duration LIFE = Duration.ofDays(1);
+    private static final int MAX_RESPONSE_BYTES = 64 << 10;
+    private static final Problem UNKNOWN = new Problem(
+            409,
+            "outcome-unknown",
+            "The outcome of this request is unknown",
+            "an earlier request with this key is still running, or its response could not be stored",
+            "Retry later. If the error persists, check whether the change was applied before you" + " use a new key.");
+
+    private final ClusterTables tables;
+    private final Sealer sealer;
+    private final Clock clock;
+
+    /**
+     * What is kept under a key, encrypted, because requests and responses hold secrets.
+     *
+     * @param fingerprint hash of the request
+     * @param response null until it is known
+     */
+    record Attempt(String fingerprint, @Nullable ForwardedResponse response) {}
+
+    public IdempotencyKeys(ClusterTables tables, Sealer sealer, Clock clock) {
+        this.tables = tables;
+        this.sealer = sealer;
+        this.clock = clock;
+    }
+
+    /** The handler of {@code endpoint}, guarded. Dry runs and requests without a key pass through. */
+    public Endpoint.Handler guard(Endpoint endpoint) {
+        return request -> {
+            Optional<String> key = request.idempotencyKey();
+            Caller caller = request.caller();
+            if (key.isEmpty() || request.dryRun() || !caller.scope().includes(Scope.WRITE)) {
+                return endpoint.handler().handle(request);
+            }
+            Request buffered = request.withBody(request.bytes());
+            String id = hash(caller.name(), caller.scope(), caller.login() == null, key.get());
+            String fingerprint = hash(endpoint.method(), endpoint.path(), buffered.fingerprint());
+            if (!claim(id, fingerprint)) {
+                return replay(id, fingerprint);
+            }
+            return execute(endpoint.handler(), buffered, id, fingerprint);
+        };
+    }
+
+    private boolean claim(String id, String fingerprint) {
+        long now = clock.millis();
+        tables.note(connection -> ClusterTables.update(
+                connection, "DELETE FROM shareddb.requests WHERE expires_millis < ? LIMIT 100", now));
+        byte[] attempt = seal(id, new Attempt(fingerprint, null));
+        return tables.write(connection -> {
+            try {
+                return ClusterTables.update(
+                                connection,
+                                "INSERT INTO shareddb.requests (id, sealed, expires_millis) VALUES (?, ?, ?)",
+                                id,
+                                attempt,
+                                now + LIFE.toMillis())
+                        > 0;
+            } catch (SQLIntegrityConstraintViolationException e) {
+                return false;
+            }
+        });
+    }
+
+    private Response execute(Endpoint.Handler handler, Request request, String id, String fingerprint)
+            throws Exception {
+        Response response;
+        try {
+            response = handler.handle(request);
+        } catch (ProblemException e) {
+            if (e.problem().code().equals("busy")) { // nothing ran, so the same key may come again
+                tables.write(connection ->
+                        ClusterTables.update(connection, "DELETE FROM shareddb.requests WHERE id = ?", id));
+                throw e;
+            }
+            // Other errors are kept: a procedure that fails may have committed a part.
+            response =
+                    new Response.Whole(e.problem().status(), Problem.MEDIA_TYPE, JsonBytes.of(e.problem()), Map.of());
+        }
+        if (response instanceof Response.Whole whole && whole.body().length <= MAX_RESPONSE_BYTES) {
+            byte[] attempt = seal(
+                    id,
+                    new Attempt(
+                            fingerprint,
+                            new ForwardedResponse(whole.status(), whole.mediaType(), whole.body(), whole.headers())));
+            try {
+                tables.write(connection -> ClusterTables.update(
+                        connection, "UPDATE shareddb.requests SET sealed = ? WHERE id = ?", attempt, id));
+            } catch (ProblemException e) {
+                log.info("cannot store the response for an idempotency key: {}", e.getMessage());
+            }
+        }
+        return response;
+    }
+
+    private Response replay(String id, String fingerprint) throws IOException {
+        byte[] sealed = tables.write(
+                connection -> { // at the leader: this node may not have the row yet
+                    try (PreparedStatement query = connection.prepareStatement(
+                            "SELECT sealed FROM shareddb.requests WHERE id = ? FOR UPDATE")) {
+                        query.setString(1, id);
+                        try (ResultSet row = query.executeQuery()) {
+                            return row.next() ? row.getBytes(1) : new byte[0];
+                        }
+                    }
+                });
+        byte[] json = sealer.open(sealed, about(id)).orElseThrow(() -> new ProblemException(UNKNOWN));
+        Attempt attempt = ClusterJson.mapper().readValue(json, Attempt.class);
+        if (!attempt.fingerprint().equals(fingerprint)) {
+            throw new ProblemException(Problem.keyReused());
+        }
+        ForwardedResponse response = attempt.response();
+        if (response == null) {
+            throw new ProblemException(UNKNOWN);
+        }
+        return Response.of(response).with("Idempotent-Replayed", "true");
+    }
+
+    private byte[] seal(String id, Attempt attempt) {
+        return sealer.seal(JsonBytes.of(attempt), about(id));
+    }
+
+    private static String about(String id) {
+        return "request " + id;
+    }
+
+    private static String hash(Object... parts) {
+        return HexFormat.of().formatHex(Digests.sha256(JsonBytes.of(parts)));
+    }
+}

@@ -1,0 +1,49 @@
+package io.shareddb.api.http.endpoint;
+
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.undertow.server.HttpServerExchange;
+import java.util.concurrent.TimeUnit;
+import org.xnio.IoUtils;
+import org.xnio.XnioExecutor;
+
+/** Closes a long exchange, such as a stream of events, when its token or login no longer counts. Thread-safe. */
+record AccessWatch(HttpServerExchange exchange, Authenticator authenticator, Scope needed) {
+    private static final int INTERVAL_SECONDS = 10;
+
+    /** Watches until the exchange ends. */
+    void start() {
+        XnioExecutor.Key first = schedule();
+        exchange.addExchangeCompleteListener((ended, next) -> {
+            first.remove(); // most exchanges are short, and the timer would keep them in memory
+            next.proceed();
+        });
+    }
+
+    private XnioExecutor.Key schedule() {
+        return exchange.getIoThread()
+                .executeAfter(
+                        () -> exchange.getConnection().getWorker().execute(this::check),
+                        INTERVAL_SECONDS,
+                        TimeUnit.SECONDS);
+    }
+
+    private void check() {
+        if (exchange.isResponseComplete() || !exchange.getConnection().isOpen()) {
+            return;
+        }
+        if (allowed()) {
+            schedule();
+        } else {
+            IoUtils.safeClose(exchange.getConnection());
+        }
+    }
+
+    private boolean allowed() {
+        try {
+            return authenticator.authenticate(exchange).scope().includes(needed);
+        } catch (ProblemException e) {
+            return e.problem().status() != 401; // otherwise nobody can tell now
+        }
+    }
+}

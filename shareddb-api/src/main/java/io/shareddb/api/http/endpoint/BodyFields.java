@@ -1,0 +1,70 @@
+package io.shareddb.api.http.endpoint;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import java.io.IOException;
+
+/** Checks that a body is one JSON object of bounded complexity, and reads its top level. Stateless. */
+public final class BodyFields {
+    /** A megabyte of tiny values would take tens of megabytes as a tree. */
+    private static final int MAX_TOKENS = 20_000;
+
+    private static final int MAX_DEPTH = 32;
+    private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxTokenCount(MAX_TOKENS)
+                    .maxNestingDepth(MAX_DEPTH)
+                    .build())
+            .build());
+
+    private BodyFields() {}
+
+    /**
+     * The fields of {@code body}; none if it is empty. Objects and arrays in it come without their content.
+     *
+     * @throws ProblemException if it is anything else; the problem quotes nothing of it
+     */
+    public static ObjectNode of(byte[] body) {
+        ObjectNode fields = JSON.createObjectNode();
+        if (body.length == 0) {
+            return fields;
+        }
+        try (JsonParser parser = JSON.createParser(body)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw malformed();
+            }
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                switch (parser.nextToken()) {
+                    case START_OBJECT -> fields.putObject(name);
+                    case START_ARRAY -> fields.putArray(name);
+                    default -> fields.set(name, parser.readValueAsTree());
+                }
+                parser.skipChildren();
+            }
+            if (parser.nextToken() != null) {
+                throw malformed();
+            }
+            return fields;
+        } catch (StreamConstraintsException e) {
+            throw new ProblemException(Problem.tooLarge("the body is too complex (expected: at most " + MAX_TOKENS
+                    + " names and values, " + MAX_DEPTH + " levels deep)"));
+        } catch (IOException e) {
+            throw malformed();
+        }
+    }
+
+    private static ProblemException malformed() {
+        return new ProblemException(
+                Problem.badRequest("the body is malformed (expected: one JSON object without duplicate names)"));
+    }
+}

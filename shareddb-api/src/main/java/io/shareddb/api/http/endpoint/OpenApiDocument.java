@@ -1,0 +1,109 @@
+package io.shareddb.api.http.endpoint;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The description of the whole API, put together from {@code openapi/api.yaml} and the part of each group. Stateless.
+ *
+ * @see <a href="https://spec.openapis.org/oas/v3.1.0">OpenAPI 3.1</a>
+ */
+public final class OpenApiDocument {
+    private static final ObjectMapper YAML = new YAMLMapper();
+    private static final Set<String> FOR_ALL_METHODS = Set.of("parameters", "summary", "description");
+    private static final List<String> COMPONENTS = List.of("schemas", "responses", "parameters");
+
+    private OpenApiDocument() {}
+
+    /**
+     * Of {@code groups} and what every API has.
+     *
+     * @throws IllegalArgumentException if two groups describe the same path or component, or one describes other
+     *     endpoints than it has
+     */
+    public static ObjectNode of(List<EndpointGroup> groups) {
+        ObjectNode all = read("api");
+        for (EndpointGroup group : groups) {
+            ObjectNode part = read(group.document());
+            check(group, part.path("paths"));
+            merge(all.withObjectProperty("paths"), part.path("paths"), group.document());
+            for (String kind : COMPONENTS) {
+                merge(
+                        all.withObjectProperty("components").withObjectProperty(kind),
+                        part.path("components").path(kind),
+                        group.document());
+            }
+        }
+        all.path("paths").forEach(path -> path.forEachEntry(OpenApiDocument::addProblems));
+        widenIntegers(all);
+        return all;
+    }
+
+    /** Without a format, generated clients take 32 bits, which sizes and counts exceed. */
+    private static void widenIntegers(JsonNode node) {
+        JsonNode type = node.path("type");
+        if ((type.isArray() ? type.path(0) : type).asText().equals("integer")) {
+            ((ObjectNode) node).put("format", "int64");
+        }
+        node.forEach(OpenApiDocument::widenIntegers);
+    }
+
+    /** Every request can be refused. */
+    private static void addProblems(String field, JsonNode operation) {
+        if (!FOR_ALL_METHODS.contains(field)) {
+            operation
+                    .withObjectProperty("responses")
+                    .putObject("default")
+                    .put("$ref", "#/components/responses/Problem");
+        }
+    }
+
+    private static void check(EndpointGroup group, JsonNode paths) {
+        Set<String> described = new TreeSet<>();
+        paths.forEachEntry((path, methods) -> methods.forEachEntry((method, operation) -> {
+            if (!FOR_ALL_METHODS.contains(method)) {
+                described.add(method.toUpperCase(Locale.ROOT) + " " + path + " "
+                        + operation.path("x-scope").asText());
+            }
+        }));
+        Set<String> there = group.endpoints().stream()
+                .filter(endpoint -> !endpoint.internal())
+                .map(endpoint -> endpoint.method() + " " + endpoint.path() + " "
+                        + endpoint.scope().label())
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (!described.equals(there)) {
+            throw new IllegalArgumentException(
+                    group.document() + ".yaml describes " + described + " (expected: " + there + ")");
+        }
+    }
+
+    private static void merge(ObjectNode into, JsonNode from, String document) {
+        from.properties().forEach(field -> {
+            if (into.has(field.getKey())) {
+                throw new IllegalArgumentException(document + ".yaml: " + field.getKey() + " is already defined");
+            }
+            into.set(field.getKey(), field.getValue());
+        });
+    }
+
+    private static ObjectNode read(String name) {
+        try (InputStream in = OpenApiDocument.class.getResourceAsStream("openapi/" + name + ".yaml")) {
+            if (in == null) {
+                throw new IllegalArgumentException("openapi/" + name + ".yaml is not on the class path");
+            }
+            return (ObjectNode) YAML.readTree(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException("openapi/" + name + ".yaml: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.shareddb.api.http.endpoint;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the OpenAPI document says about the input of one endpoint. A change with other input is refused, so that a
+ * misspelled or unsupported option, {@code dryRun} above all, is never ignored. Immutable.
+ */
+public final class OperationContract {
+    private final Set<String> parameters = new TreeSet<>();
+    private final Map<String, Set<String>> fieldTypes = new TreeMap<>(); // an empty set for any type
+    private final boolean otherFields;
+    private final boolean startsOperation;
+
+    /** Reads what {@code openApi} says about {@code endpoint}. */
+    public OperationContract(JsonNode openApi, Endpoint endpoint) {
+        JsonNode path = openApi.path("paths").path(endpoint.path());
+        JsonNode operation = path.path(endpoint.method().toLowerCase(Locale.ROOT));
+        Stream.of(path, operation)
+                .flatMap(level -> level.path("parameters").valueStream())
+                .map(parameter -> resolve(openApi, parameter))
+                .filter(parameter -> !parameter.path("in").asText().equals("path"))
+                .forEach(parameter -> parameters.add(parameter.path("name").asText()));
+        JsonNode body = resolve(openApi, operation.at("/requestBody/content/application~1json/schema"));
+        body.path("properties").forEachEntry((name, schema) -> fieldTypes.put(name, types(resolve(openApi, schema))));
+        otherFields = body.path("additionalProperties").isObject();
+        startsOperation = operation.path("responses").has("202");
+    }
+
+    private static JsonNode resolve(JsonNode openApi, JsonNode node) {
+        return node.has("$ref") ? openApi.at(node.path("$ref").asText().substring(1)) : node;
+    }
+
+    private static Set<String> types(JsonNode schema) {
+        JsonNode type = schema.path("type");
+        return (type.isTextual() ? Stream.of(type) : type.valueStream())
+                .map(JsonNode::asText)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /**
+     * Whether a repeated {@code Idempotency-Key} gets a stored response. Long operations keep their keys themselves.
+     */
+    public boolean storesResponse() {
+        return parameters.contains(Request.IDEMPOTENCY_KEY) && !startsOperation;
+    }
+
+    /** A handler that passes only documented input on to {@code next}. */
+    public Endpoint.Handler guard(Endpoint.Handler next) {
+        if (next instanceof Endpoint.UploadHandler) {
+            return (Endpoint.UploadHandler) request -> {
+                request.query().keySet().forEach(this::checkParameter);
+                return next.handle(request);
+            };
+        }
+        return request -> {
+            request.query().keySet().forEach(this::checkParameter);
+            byte[] body = request.bytes();
+            BodyFields.of(body).forEachEntry(this::checkField);
+            return next.handle(request.withBody(body));
+        };
+    }
+
+    /** Clients may send a key with every change. Those that take none do no harm when they are repeated. */
+    private void checkParameter(String name) {
+        if (!parameters.contains(name) && !name.equals(Request.IDEMPOTENCY_KEY)) {
+            throw refusal("this request has no parameter " + name, parameters);
+        }
+    }
+
+    private void checkField(String name, JsonNode value) {
+        Set<String> types = fieldTypes.get(name);
+        if (types == null) {
+            if (!otherFields) {
+                throw refusal("the body of this request has no field " + name, fieldTypes.keySet());
+            }
+            return;
+        }
+        String type = value.getNodeType().name().toLowerCase(Locale.ROOT);
+        boolean fits = types.contains(type) || (value.isIntegralNumber() && types.contains("integer"));
+        if (!fits && !types.isEmpty() && !value.isNull()) {
+            throw refusal(name + " has the type " + type, types);
+        }
+    }
+
+    private static ProblemException refusal(String found, Set<String> expected) {
+        return new ProblemException(Problem.badRequest(
+                        found + " (expected: " + (expected.isEmpty() ? "none" : String.join(", ", expected)) + ")")
+                .withRemedy("Nothing was changed. /v1/openapi.json describes each request."));
+    }
+}

@@ -1,0 +1,31 @@
+package io.shareddb.api.http.server;
+
+import io.shareddb.protocol.auth.Digests;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.zip.GZIPOutputStream;
+
+/**
+ * A file of the pages, ready to be sent. Immutable.
+ *
+ * @param plain its content
+ * @param gzip the same, compressed
+ * @param tag differs when the content does
+ */
+@SuppressWarnings("ArrayRecordComponent") // nobody compares or changes them
+record PageFile(String mediaType, byte[] plain, byte[] gzip, String tag) {
+    private static final int TAG_BYTES = 12;
+
+    static PageFile of(String mediaType, byte[] content) throws IOException {
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(compressed)) {
+            gzip.write(content);
+        }
+        return new PageFile(mediaType, content, compressed.toByteArray(), tag(content));
+    }
+
+    private static String tag(byte[] content) {
+        return HexFormat.of().formatHex(Digests.sha256(content), 0, TAG_BYTES);
+    }
+}

@@ -1,0 +1,111 @@
+package io.shareddb.api.http.server;
+
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.http.JsonResponses;
+import io.undertow.server.HttpHandler;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.util.ETag;
+import io.undertow.util.ETagUtils;
+import io.undertow.util.Headers;
+import io.undertow.util.HttpString;
+import io.undertow.util.Methods;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The pages, from the class path. Each file is read and compressed once. Thread-safe. */
+final class Pages implements HttpHandler {
+    private static final String FOLDER = "META-INF/resources/shareddb-ui";
+    /** No name begins with a dot, so that none leads out of the folder. */
+    private static final Pattern FILE = Pattern.compile("(?:/\\w[\\w.-]*)*/\\w[\\w.-]*\\.(\\w+)");
+
+    private static final Map<String, String> MEDIA_TYPES = Map.of(
+            "html", "text/html; charset=utf-8",
+            "js", "text/javascript; charset=utf-8",
+            "css", "text/css; charset=utf-8",
+            "svg", "image/svg+xml");
+    /** Nothing inline, nothing from elsewhere: text from the database that became part of a page could do no harm. */
+    private static final Map<HttpString, String> SECURITY = Map.of(
+            new HttpString("Content-Security-Policy"),
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none';"
+                    + " form-action 'none'; frame-ancestors 'none'",
+            new HttpString("X-Content-Type-Options"),
+            "nosniff",
+            new HttpString("Referrer-Policy"),
+            "no-referrer");
+
+    private final ClassLoader loader;
+    private final Map<String, PageFile> files = new ConcurrentHashMap<>();
+
+    Pages(ClassLoader loader) {
+        this.loader = loader;
+    }
+
+    @Override
+    public void handleRequest(HttpServerExchange exchange) throws Exception {
+        HttpString method = exchange.getRequestMethod();
+        if (!method.equals(Methods.GET) && !method.equals(Methods.HEAD)) {
+            throw new ProblemException(Problem.methodNotAllowed(method.toString(), exchange.getRequestPath()));
+        }
+        if (exchange.isInIoThread()) {
+            exchange.dispatch(this); // the first request reads the file
+            return;
+        }
+        PageFile file = file(exchange.getRequestPath());
+        if (file == null) {
+            JsonResponses.sendProblem(exchange, Problem.notFound(exchange.getRequestPath()));
+            return;
+        }
+        SECURITY.forEach(exchange.getResponseHeaders()::put);
+        send(exchange, file);
+    }
+
+    private @Nullable PageFile file(String requestPath) throws IOException {
+        String path = requestPath.equals("/") ? "/index.html" : requestPath;
+        PageFile known = files.get(path);
+        Matcher name = FILE.matcher(path);
+        if (known != null || !name.matches()) {
+            return known;
+        }
+        String mediaType = MEDIA_TYPES.get(name.group(1));
+        if (mediaType == null) {
+            return null;
+        }
+        try (InputStream in = loader.getResourceAsStream(FOLDER + path)) {
+            if (in == null) {
+                return null;
+            }
+            PageFile file = PageFile.of(mediaType, in.readAllBytes());
+            files.put(path, file);
+            return file;
+        }
+    }
+
+    /** Browsers keep the file, and ask each time if it is still the same. */
+    private static void send(HttpServerExchange exchange, PageFile file) {
+        ETag tag = new ETag(true, file.tag());
+        exchange.getResponseHeaders()
+                .put(Headers.CACHE_CONTROL, "no-cache")
+                .put(Headers.ETAG, tag.toString())
+                .put(Headers.VARY, Headers.ACCEPT_ENCODING_STRING);
+        if (!ETagUtils.handleIfNoneMatch(exchange, tag, true)) {
+            exchange.setStatusCode(304);
+            exchange.endExchange();
+            return;
+        }
+        exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, file.mediaType());
+        String accepted = exchange.getRequestHeaders().getFirst(Headers.ACCEPT_ENCODING);
+        if (accepted != null && accepted.contains("gzip")) {
+            exchange.getResponseHeaders().put(Headers.CONTENT_ENCODING, "gzip");
+            exchange.getResponseSender().send(ByteBuffer.wrap(file.gzip()));
+        } else {
+            exchange.getResponseSender().send(ByteBuffer.wrap(file.plain()));
+        }
+    }
+}

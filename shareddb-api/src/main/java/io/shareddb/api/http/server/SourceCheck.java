@@ -1,0 +1,62 @@
+package io.shareddb.api.http.server;
+
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.http.CrossSiteCheck;
+import io.shareddb.api.http.ProblemPage;
+import io.undertow.server.HttpHandler;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.util.Headers;
+import io.undertow.util.StatusCodes;
+import java.net.InetAddress;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Admits a request by its origin. The node's own machine is always admitted. Other machines must be allowed, and may
+ * have to use TLS. Requests that another site's page sends through a browser are refused. Thread-safe.
+ *
+ * @param open the paths that answer every client, also without TLS
+ * @param others tells whether a client on another machine is allowed
+ * @param requireTls whether clients on other machines must use TLS
+ */
+record SourceCheck(
+        HttpHandler next, Set<String> open, Predicate<InetAddress> others, boolean requireTls, CrossSiteCheck crossSite)
+        implements HttpHandler {
+    SourceCheck {
+        open = Set.copyOf(open);
+    }
+
+    @Override
+    public void handleRequest(HttpServerExchange exchange) throws Exception {
+        if (!open.contains(exchange.getRequestPath())) {
+            InetAddress source = exchange.getSourceAddress().getAddress();
+            if (source.isLoopbackAddress()) {
+                crossSite.check(exchange);
+            } else if (!others.test(source)) {
+                throw new ProblemException(Problem.forbidden(
+                                "The address " + source.getHostAddress() + " is not allowed to connect to this node.")
+                        .withRemedy("Add the address to the setting ALLOWED_CLIENTS."));
+            } else if (requireTls && !exchange.getRequestScheme().equals("https")) {
+                upgrade(exchange);
+                return;
+            } else {
+                crossSite.checkOrigin(exchange);
+            }
+        }
+        next.handleRequest(exchange);
+    }
+
+    /** Redirects only browsers. A program would otherwise send its password in clear before every request. */
+    private static void upgrade(HttpServerExchange exchange) {
+        if (!ProblemPage.isWanted(exchange)) {
+            throw new ProblemException(Problem.forbidden("Clients on other machines must use HTTPS on this port.")
+                    .withRemedy("Use https://, or set ADMIN_TLS=off if a proxy adds TLS or the network is trusted."));
+        }
+        String query = exchange.getQueryString().isEmpty() ? "" : "?" + exchange.getQueryString();
+        exchange.setStatusCode(StatusCodes.TEMPORARY_REDIRECT)
+                .getResponseHeaders()
+                .put(Headers.LOCATION, "https://" + exchange.getHostAndPort() + exchange.getRequestURI() + query);
+        exchange.endExchange();
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * Long work that somebody asked for: it is answered with an {@link io.shareddb.api.operation.Operation} at once, whose
- * progress any node tells.
- */
-@NullMarked
-package io.shareddb.api.operation;
-
-import org.jspecify.annotations.NullMarked;

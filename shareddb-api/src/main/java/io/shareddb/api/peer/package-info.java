@@ -1,0 +1,8 @@
+/**
+ * HTTP between the nodes of a cluster. Start at {@link io.shareddb.api.peer.ClusterServer} and
+ * {@link io.shareddb.api.peer.HttpPeerClient}.
+ */
+@NullMarked
+package io.shareddb.api.peer;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** How the nodes are set up, who may connect to them, and changing that for all of them while they run. */
-@NullMarked
-package io.shareddb.api.settings;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,160 @@
+package io.shareddb.api.v1.activity;
+
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Preview;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.activity.NodeSession;
+import io.shareddb.api.admin.activity.SessionSource;
+import io.shareddb.api.admin.activity.SessionView;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.remote.OtherNodes;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Place;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.log.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Clients' sessions on all nodes. Thread-safe. */
+public final class SessionEndpoints implements EndpointGroup {
+    private static final Duration LIMIT = Duration.ofSeconds(6);
+
+    private final SessionSource source;
+    private final NodeRequests nodes;
+    private final Function<NodeId, String> names;
+
+    /** @param names of nodes, for people */
+    public SessionEndpoints(SessionSource source, NodeRequests nodes, Function<NodeId, String> names) {
+        this.source = source;
+        this.nodes = nodes;
+        this.names = names;
+    }
+
+    /** Everybody may see and end sessions of his own, so reading is enough of a scope; the source knows more. */
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of("GET", "/v1/sessions", Scope.READ, request -> Response.json(all(request.caller()))),
+                Endpoint.of("DELETE", "/v1/sessions/{id}", Scope.READ, request -> end(request, "")),
+                Endpoint.of("DELETE", "/v1/sessions/{id}/query", Scope.READ, request -> end(request, "/query")),
+                Endpoint.of(
+                                "GET",
+                                "/v1/nodes/{node}/sessions",
+                                Scope.READ,
+                                request -> Response.json(new SessionList.Part(source.sessions(request.caller()))))
+                        .at(Place.INTERNAL),
+                Endpoint.of("DELETE", "/v1/nodes/{node}/sessions/{id}", Scope.READ, request -> endHere(request, false))
+                        .at(Place.INTERNAL),
+                Endpoint.of(
+                                "DELETE",
+                                "/v1/nodes/{node}/sessions/{id}/query",
+                                Scope.READ,
+                                request -> endHere(request, true))
+                        .at(Place.INTERNAL));
+    }
+
+    @Override
+    public String document() {
+        return "sessions";
+    }
+
+    private SessionList all(Caller caller) throws IOException {
+        Parts<NodeSession> parts = Parts.of(
+                nodes,
+                names,
+                caller,
+                "/sessions",
+                Map.of(),
+                () -> source.sessions(caller),
+                SessionList.Part.class,
+                SessionList.Part::items);
+        return SessionList.merge(parts.items(), parts.missing());
+    }
+
+    private Response preview(Caller caller, long id, boolean queryOnly) throws IOException {
+        SessionView session = all(caller).items().stream()
+                .filter(one -> one.id().equals(Long.toString(id)))
+                .findFirst()
+                .orElseThrow(() -> new ProblemException(noSuchSession(id)));
+        Preview.Builder checks = new Preview.Builder()
+                .ok((queryOnly ? "The statement of session " : "Session ") + id + " of " + session.user()
+                        + " will be killed.");
+        if (!queryOnly && session.transaction() != null) {
+            checks.warn("The session's open transaction will be rolled back.");
+        }
+        if (!caller.scope().includes(Scope.OPERATE) && caller.login() == null) {
+            checks.error("This API token is not allowed to kill sessions.");
+        } else if (!caller.scope().includes(Scope.OPERATE) && !caller.name().equals(session.user())) {
+            checks.warn("The session belongs to another account, so you need the same privilege as for KILL.");
+        }
+        return Response.json(checks.build());
+    }
+
+    private Response end(Request request, String what) throws IOException {
+        long id = id(request);
+        if (request.dryRun()) {
+            return preview(request.caller(), id, !what.isEmpty());
+        }
+        if (source.end(request.caller(), id, !what.isEmpty())) {
+            return Response.nothing();
+        }
+        OtherNodes others = OtherNodes.ask(
+                nodes,
+                node -> new ForwardedRequest(
+                        "DELETE",
+                        "/v1/nodes/" + node.value() + "/sessions/" + id + what,
+                        Map.of(),
+                        request.caller(),
+                        new byte[0]),
+                LIMIT);
+        Map<NodeId, Optional<ForwardedResponse>> answers = others.answers();
+        return answers.values().stream()
+                .flatMap(Optional::stream)
+                .filter(answer -> answer.status() != 404)
+                .findFirst()
+                .<Response>map(Response::of)
+                .orElseThrow(() -> new ProblemException(unknown(id, answers)));
+    }
+
+    private Problem unknown(long id, Map<NodeId, Optional<ForwardedResponse>> answers) {
+        List<String> missing = answers.entrySet().stream()
+                .filter(answer -> answer.getValue().isEmpty())
+                .map(answer -> names.apply(answer.getKey()))
+                .toList();
+        return missing.isEmpty()
+                ? noSuchSession(id)
+                : Problem.unavailable("session " + id + " was not found, but it may be on an unreachable node: "
+                        + String.join(", ", missing));
+    }
+
+    private Response endHere(Request request, boolean queryOnly) {
+        long id = id(request);
+        if (source.end(request.caller(), id, queryOnly)) {
+            return Response.nothing();
+        }
+        throw new ProblemException(noSuchSession(id));
+    }
+
+    private static Problem noSuchSession(long id) {
+        return new Problem(
+                404, "no-such-session", "Session " + id + " does not exist", "the client may have disconnected");
+    }
+
+    private static long id(Request request) {
+        try {
+            return Long.parseUnsignedLong(request.path("id"));
+        } catch (NumberFormatException e) {
+            throw new ProblemException(Problem.badRequest("id: " + request.path("id") + " (expected: a number)"));
+        }
+    }
+}

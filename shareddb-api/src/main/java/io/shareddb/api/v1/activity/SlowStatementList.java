@@ -1,0 +1,80 @@
+package io.shareddb.api.v1.activity;
+
+import io.shareddb.api.admin.activity.NodeSlowStatement;
+import io.shareddb.api.admin.activity.SlowStatementView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code GET /v1/statements/slow}.
+ *
+ * @param items the last one first
+ * @param missing names of the nodes that did not answer in time
+ */
+public record SlowStatementList(List<SlowStatementView> items, List<String> missing) {
+    private static final int MAX_ITEMS = 200;
+
+    /** Clocks of nodes differ. */
+    private static final long SAME_MILLIS = 5_000;
+
+    public SlowStatementList {
+        items = List.copyOf(items);
+        missing = List.copyOf(missing);
+    }
+
+    /** What one node tells another. */
+    record Part(List<NodeSlowStatement> items) {
+        Part {
+            items = List.copyOf(items);
+        }
+    }
+
+    /** The slowest; why a statement took long may be known to the leader alone, which executed it. */
+    static SlowStatementList merge(List<NodeSlowStatement> all, List<String> missing) {
+        Map<String, List<NodeSlowStatement>> peers = new HashMap<>();
+        all.stream().filter(NodeSlowStatement::peer).forEach(known -> peers.computeIfAbsent(
+                        known.session(), session -> new ArrayList<>())
+                .add(known));
+        List<SlowStatementView> items = all.stream()
+                .filter(known -> !known.peer())
+                .sorted(Comparator.comparingDouble(
+                        (NodeSlowStatement known) -> -known.statement().millis()))
+                .limit(MAX_ITEMS)
+                .sorted(Comparator.comparingLong((NodeSlowStatement known) -> -known.endedMillis()))
+                .map(known -> explain(known, executed(known, peers)))
+                .toList();
+        return new SlowStatementList(items, missing);
+    }
+
+    /** The same statement as the node tells of it that executed it. */
+    private static @Nullable NodeSlowStatement executed(
+            NodeSlowStatement known, Map<String, List<NodeSlowStatement>> peers) {
+        return known.worksAs() == null
+                ? null
+                : peers.getOrDefault(known.worksAs(), List.of()).stream()
+                        .filter(other -> distance(known, other) < SAME_MILLIS)
+                        .min(Comparator.comparingLong(other -> distance(known, other)))
+                        .orElse(null);
+    }
+
+    private static long distance(NodeSlowStatement one, NodeSlowStatement other) {
+        return Math.abs(one.endedMillis() - other.endedMillis());
+    }
+
+    private static SlowStatementView explain(NodeSlowStatement known, @Nullable NodeSlowStatement executed) {
+        if (executed == null) {
+            return known.statement();
+        }
+        boolean better = known.statement().reason() == null || executed.explainedMillis() > known.explainedMillis();
+        return known.statement()
+                .explained(
+                        better && executed.statement().reason() != null
+                                ? executed.statement().reason()
+                                : known.statement().reason(),
+                        executed.statement().rowsRead());
+    }
+}

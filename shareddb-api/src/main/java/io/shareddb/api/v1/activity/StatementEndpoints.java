@@ -1,0 +1,116 @@
+package io.shareddb.api.v1.activity;
+
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.activity.DigestTotals;
+import io.shareddb.api.admin.activity.NodeSlowStatement;
+import io.shareddb.api.admin.activity.StatementSource;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Place;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.log.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What statements cost, on all nodes. Thread-safe. */
+public final class StatementEndpoints implements EndpointGroup {
+    private static final String DEFAULT_RANGE = "1h";
+    private static final Duration MAX_RANGE = Duration.ofDays(7);
+    private static final Pattern RANGE = Pattern.compile("(\\d{1,4})([mhd])");
+
+    private final StatementSource source;
+    private final NodeRequests nodes;
+    private final Function<NodeId, String> names;
+
+    /** @param names of nodes, for people */
+    public StatementEndpoints(StatementSource source, NodeRequests nodes, Function<NodeId, String> names) {
+        this.source = source;
+        this.nodes = nodes;
+        this.names = names;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of("GET", "/v1/statements", Scope.READ, request -> Response.json(statements(request))),
+                Endpoint.of("GET", "/v1/statements/slow", Scope.READ, request -> Response.json(slow(request))),
+                Endpoint.of(
+                                "GET",
+                                "/v1/nodes/{node}/statements",
+                                Scope.READ,
+                                request -> Response.json(
+                                        new StatementList.Part(source.statements(request.caller(), range(request)))))
+                        .at(Place.INTERNAL),
+                Endpoint.of(
+                                "GET",
+                                "/v1/nodes/{node}/statements/slow",
+                                Scope.READ,
+                                request -> Response.json(
+                                        new SlowStatementList.Part(source.slow(request.caller(), range(request)))))
+                        .at(Place.INTERNAL));
+    }
+
+    @Override
+    public String document() {
+        return "statements";
+    }
+
+    private StatementList statements(Request request) throws IOException {
+        Duration range = range(request);
+        Parts<DigestTotals> parts = Parts.of(
+                nodes,
+                names,
+                request.caller(),
+                "/statements",
+                query(request),
+                () -> source.statements(request.caller(), range),
+                StatementList.Part.class,
+                StatementList.Part::items);
+        return StatementList.merge(parts.items(), parts.missing());
+    }
+
+    private SlowStatementList slow(Request request) throws IOException {
+        Duration range = range(request);
+        Parts<NodeSlowStatement> parts = Parts.of(
+                nodes,
+                names,
+                request.caller(),
+                "/statements/slow",
+                query(request),
+                () -> source.slow(request.caller(), range),
+                SlowStatementList.Part.class,
+                SlowStatementList.Part::items);
+        return SlowStatementList.merge(parts.items(), parts.missing());
+    }
+
+    private static Map<String, String> query(Request request) {
+        return Map.of("range", request.query("range").orElse(DEFAULT_RANGE));
+    }
+
+    private static Duration range(Request request) {
+        String text = request.query("range").orElse(DEFAULT_RANGE);
+        Matcher range = RANGE.matcher(text);
+        if (range.matches()) {
+            long count = Long.parseLong(range.group(1));
+            Duration found =
+                    switch (range.group(2)) {
+                        case "m" -> Duration.ofMinutes(count);
+                        case "h" -> Duration.ofHours(count);
+                        default -> Duration.ofDays(count);
+                    };
+            if (!found.isZero() && found.compareTo(MAX_RANGE) <= 0) {
+                return found;
+            }
+        }
+        throw new ProblemException(Problem.badRequest("range: " + text + " (expected: 1m to 7d, such as 30m or 24h)"));
+    }
+}

@@ -1,0 +1,111 @@
+package io.shareddb.api.v1.activity;
+
+import io.shareddb.api.admin.activity.DigestTotals;
+import io.shareddb.protocol.auth.Digests;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code GET /v1/statements}.
+ *
+ * @param items those that took the most time first
+ * @param missing names of the nodes that did not answer in time
+ */
+public record StatementList(List<StatementView> items, List<String> missing) {
+    private static final int MAX_ITEMS = 200;
+    private static final double SLOW_SCAN_MILLIS = 5;
+
+    public StatementList {
+        items = List.copyOf(items);
+        missing = List.copyOf(missing);
+    }
+
+    /** What one node tells another. */
+    record Part(List<DigestTotals> items) {
+        Part {
+            items = List.copyOf(items);
+        }
+    }
+
+    /** Adds up what the nodes have counted. */
+    static StatementList merge(List<DigestTotals> all, List<String> missing) {
+        Map<String, List<DigestTotals>> byText = new LinkedHashMap<>();
+        all.forEach(totals ->
+                byText.computeIfAbsent(totals.text(), text -> new ArrayList<>()).add(totals));
+        List<StatementView> items = byText.values().stream()
+                .map(StatementList::view)
+                .sorted(Comparator.comparingDouble(StatementView::totalSeconds).reversed())
+                .limit(MAX_ITEMS)
+                .toList();
+        return new StatementList(items, missing);
+    }
+
+    private static StatementView view(List<DigestTotals> parts) {
+        TreeMap<Double, Long> latencies = new TreeMap<>();
+        double[] trend = new double[DigestTotals.TREND];
+        double seconds = 0;
+        long errors = 0;
+        long leader = 0;
+        long fullScans = 0;
+        long sent = 0;
+        long changed = 0;
+        for (DigestTotals part : parts) {
+            part.latencies().forEach(latency -> latencies.merge(latency.millis(), latency.count(), Long::sum));
+            for (int i = 0; i < Math.min(trend.length, part.trend().size()); i++) {
+                trend[i] += part.trend().get(i);
+            }
+            seconds += part.seconds();
+            errors += part.errors();
+            leader += part.leader();
+            fullScans += part.fullScans();
+            sent += part.rowsSent();
+            changed += part.rowsChanged();
+        }
+        long count = latencies.values().stream().mapToLong(Long::longValue).sum();
+        double runs = Math.max(1, count);
+        boolean scans = fullScans * 2 > count && seconds * 1000 / runs > SLOW_SCAN_MILLIS;
+        return new StatementView(
+                digest(parts.get(0).text()),
+                parts.get(0).text(),
+                database(parts),
+                count,
+                errors,
+                seconds,
+                percentile(latencies, count, 0.5),
+                percentile(latencies, count, 0.95),
+                percentile(latencies, count, 0.99),
+                sent / runs,
+                changed / runs,
+                leader / runs,
+                fullScans / runs,
+                scans ? "The engine uses no index for this statement and scans entire tables." : null,
+                Arrays.stream(trend).boxed().toList());
+    }
+
+    private static @Nullable String database(List<DigestTotals> parts) {
+        String first = parts.get(0).database();
+        return parts.stream().allMatch(part -> Objects.equals(part.database(), first)) ? first : null;
+    }
+
+    private static double percentile(TreeMap<Double, Long> latencies, long count, double share) {
+        long left = Math.max(1, (long) Math.ceil(count * share));
+        for (Map.Entry<Double, Long> latency : latencies.entrySet()) {
+            left -= latency.getValue();
+            if (left <= 0) {
+                return latency.getKey();
+            }
+        }
+        return 0;
+    }
+
+    private static String digest(String text) {
+        return Digests.sha256Hex(text).substring(0, 16);
+    }
+}

@@ -1,0 +1,279 @@
+package io.shareddb.api.v1.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.backup.BackupHost;
+import io.shareddb.api.admin.backup.BackupSchedule;
+import io.shareddb.api.admin.backup.BackupStarter;
+import io.shareddb.api.admin.backup.Backups;
+import io.shareddb.api.admin.backup.Job;
+import io.shareddb.api.admin.backup.Timeline;
+import io.shareddb.api.admin.backup.store.Backup;
+import io.shareddb.api.admin.backup.store.BackupCatalog;
+import io.shareddb.api.admin.backup.store.PeerStore;
+import io.shareddb.api.admin.backup.store.StoredBackup;
+import io.shareddb.api.admin.monitor.NodeView;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.Futures;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Place;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.v1.cluster.OperationEndpoints;
+import io.shareddb.log.NodeId;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.NoSuchFileException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The routes of backups. A file holds all data and the hashes of passwords, so most of them need an administrator. */
+final class BackupEndpoints implements EndpointGroup {
+    private static final String ALL = "/v1/backups";
+    private static final String ONE = ALL + "/{id}";
+    private static final String FILE = "application/octet-stream";
+    private static final Pattern NAME = Pattern.compile("[^\\p{C}]{0,100}");
+
+    private final BackupHost host;
+    private final BackupCatalog catalog;
+    private final Timeline timeline;
+    private final Backups backups;
+    private final BackupStarter starter;
+    private final OperationEndpoints operations;
+    private final Endpoint changeSettings;
+
+    record Schedule(
+            String at, int keep, boolean verify, @Nullable String next) {}
+
+    record Storage(long usedBytes, long freeBytes) {}
+
+    record Overview(
+            List<ObjectNode> items,
+            Schedule schedule,
+            Storage storage,
+            Timeline.@Nullable Coverage coverage,
+            List<String> warnings) {}
+
+    BackupEndpoints(
+            Timeline timeline,
+            Backups backups,
+            BackupStarter starter,
+            OperationEndpoints operations,
+            Endpoint changeSettings) {
+        this.host = timeline.host();
+        this.catalog = timeline.catalog();
+        this.timeline = timeline;
+        this.backups = backups;
+        this.starter = starter;
+        this.operations = operations;
+        this.changeSettings = changeSettings;
+    }
+
+    @Override
+    public String document() {
+        return "backups";
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of("GET", ALL, Scope.READ, this::list),
+                Endpoint.of("POST", ALL, Scope.OPERATE, this::create),
+                Endpoint.of("PUT", ALL + "/schedule", Scope.ADMIN, this::schedule)
+                        .at(Place.LEADER),
+                Endpoint.of("POST", ALL + "/upload", Scope.ADMIN, (Endpoint.UploadHandler) this::upload),
+                Endpoint.of("GET", ONE, Scope.ADMIN, reachingStores(this::manifest)),
+                Endpoint.of("DELETE", ONE, Scope.ADMIN, reachingStores(this::delete)),
+                Endpoint.of("GET", ONE + "/file", Scope.ADMIN, reachingStores(this::download)),
+                Endpoint.of("POST", ONE + "/verify", Scope.OPERATE, this::verify));
+    }
+
+    private static Endpoint.Handler reachingStores(Endpoint.Handler handler) {
+        return request -> {
+            try {
+                return handler.handle(request);
+            } catch (NoSuchFileException e) {
+                throw new ProblemException(Problem.notFound(ALL + "/" + request.path("id")));
+            } catch (IOException e) {
+                throw new ProblemException(Problem.unavailable(String.valueOf(e.getMessage())));
+            }
+        };
+    }
+
+    private Response list(Request request) throws IOException, InterruptedException {
+        if (request.flag(PeerStore.HERE)) {
+            return Response.json(catalog.directory().list());
+        }
+        BackupCatalog.Listing listing = catalog.list();
+        BackupSchedule schedule = host.settings().schedule();
+        String times = schedule.times().stream().map(Object::toString).collect(Collectors.joining(","));
+        return Response.json(new Overview(
+                listing.items().stream().map(StoredBackup::view).toList(),
+                new Schedule(
+                        times.isEmpty() ? "off" : times,
+                        schedule.keep(),
+                        schedule.verify(),
+                        schedule.next(Instant.now()).map(Instant::toString).orElse(null)),
+                new Storage(
+                        listing.items().stream()
+                                .mapToLong(item -> item.backup().bytes())
+                                .sum(),
+                        catalog.directory().freeBytes()),
+                timeline.coverage(listing).orElse(null),
+                listing.warnings()));
+    }
+
+    /** Starts a backup here, or on the node that is to make it. */
+    private Response create(Request request) {
+        ObjectNode body = (ObjectNode) request.json();
+        Backup.Kind kind = body.path("scheduled").asBoolean() ? Backup.Kind.scheduled : Backup.Kind.manual;
+        if (kind == Backup.Kind.scheduled && !request.caller().scope().includes(Scope.ADMIN)) {
+            throw new ProblemException(
+                    Problem.forbidden("a scheduled backup deletes older backups, so it requires the scope admin"));
+        }
+        Backups.Order order = new Backups.Order(
+                name(body.path("name").asText(""), kind.name()),
+                kind,
+                request.caller().name());
+        NodeView node = starter.donor(body.path("node").asText(""));
+        if (request.dryRun()) {
+            return Response.preview(node.name() + " will create and store the backup. Writes continue.");
+        }
+        NodeId id = new NodeId(node.memberId());
+        Request canonical = request.withBody(JsonBytes.of(
+                List.of(order.name(), kind, body.path("verify").asBoolean()))); // forwarding changes the body
+        return operations
+                .repeated(canonical, "backup", null)
+                .orElseGet(() -> id.equals(catalog.nodes().own())
+                        ? operations.start(
+                                canonical,
+                                "backup",
+                                "Backup " + order.name(),
+                                null,
+                                starter.task(order, body.path("verify").asBoolean()))
+                        : forward(id, ALL, request, JsonBytes.of(body.put("node", id.value()))));
+    }
+
+    private Response forward(NodeId node, String path, Request request, byte[] body) {
+        return Response.of(Futures.await(catalog.nodes()
+                .send(node, new ForwardedRequest("POST", path, request.query(), request.caller(), body))));
+    }
+
+    private Response schedule(Request request) throws Exception {
+        Map<String, JsonNode> settings = new HashMap<>();
+        request.json().forEachEntry((field, value) -> settings.put("BACKUP_" + field.toUpperCase(Locale.ROOT), value));
+        return changeSettings.handler().handle(request.withBody(JsonBytes.of(settings)));
+    }
+
+    private Response upload(Request request) throws IOException, InterruptedException {
+        Backups.Order order = new Backups.Order(
+                name(request.query("name").orElse(""), "dump"),
+                Backup.Kind.uploaded,
+                request.caller().name());
+        String database = name(request.query("database").orElse(""), host.defaultDatabase());
+        var unused = host.scratchProgram(); // refuses before the file is sent
+        if (request.dryRun()) {
+            request.body().transferTo(OutputStream.nullOutputStream()); // or the client may miss the answer
+            return Response.preview("The file will be stored and verified, but not restored.");
+        }
+        StoredBackup received =
+                Job.run(host, Optional.empty(), job -> backups.receive(order, database, request.body(), job));
+        try {
+            Request canonical = request.withBody(JsonBytes.of(received.backup().bytes()));
+            Optional<Response> repeated = operations.repeated(canonical, "upload", null);
+            if (repeated.isPresent()) {
+                received.delete();
+                return repeated.get();
+            }
+            return operations.start(
+                    canonical, "upload", "Verify " + order.name(), null, Job.task(host, job -> backups.accept(
+                                    received, job)
+                            .view()));
+        } catch (ProblemException refused) {
+            received.delete(); // no operation would verify the file, and retention would never delete it
+            throw refused;
+        }
+    }
+
+    private static String name(String given, String otherwise) {
+        if (!NAME.matcher(given).matches()) {
+            throw new ProblemException(Problem.badRequest("the name must have at most 100 printable characters"));
+        }
+        return given.isBlank() ? otherwise : given;
+    }
+
+    private Response manifest(Request request) throws IOException {
+        if (request.flag(PeerStore.HERE)) {
+            return Response.json(catalog.directory().manifest(request.path("id")));
+        }
+        StoredBackup stored = catalog.find(request.path("id"));
+        return Response.json(stored.view().putPOJO("tables", stored.manifest().tables()));
+    }
+
+    private Response delete(Request request) throws IOException {
+        String id = request.path("id");
+        List<StoredBackup> found = request.flag(PeerStore.HERE)
+                ? catalog.directory().list().stream()
+                        .filter(backup -> backup.id().equals(id))
+                        .map(backup -> new StoredBackup(backup, List.of(catalog.directory())))
+                        .toList()
+                : List.of(catalog.find(id));
+        if (request.dryRun()) {
+            return Response.preview("The backup will be deleted from all locations.");
+        }
+        for (StoredBackup stored : found) {
+            stored.delete();
+        }
+        return Response.nothing();
+    }
+
+    private Response download(Request request) throws IOException {
+        if (request.flag(PeerStore.HERE)) {
+            Backup backup = catalog.directory().manifest(request.path("id"));
+            long offset =
+                    ByteRange.of(request, backup.bytes()).map(ByteRange::from).orElse(0L);
+            return new Response.Whole(200, FILE, catalog.directory().read(backup, offset), Map.of());
+        }
+        StoredBackup stored = catalog.find(request.path("id"));
+        Backup backup = stored.backup();
+        Optional<ByteRange> asked = ByteRange.of(request, backup.bytes());
+        ByteRange range = asked.orElse(new ByteRange(0, backup.bytes()));
+        Map<String, String> headers = new HashMap<>();
+        headers.put("Content-Disposition", "attachment; filename=\"" + backup.file() + "\"");
+        headers.put("Content-Length", String.valueOf(range.to() - range.from()));
+        headers.put("Accept-Ranges", "bytes");
+        headers.put("ETag", "\"" + backup.id() + "\"");
+        asked.ifPresent(part ->
+                headers.put("Content-Range", "bytes " + part.from() + "-" + (part.to() - 1) + "/" + backup.bytes()));
+        return new Response.Streamed(FILE, headers, out -> stored.open(range.from(), range.to(), offset -> {})
+                .transferTo(out));
+    }
+
+    private Response verify(Request request) {
+        StoredBackup stored = catalog.find(request.path("id"));
+        if (stored.stores().get(0) instanceof PeerStore holder) {
+            return forward(holder.node(), ALL + "/" + stored.backup().id() + "/verify", request, new byte[0]);
+        }
+        var unused = host.scratchProgram();
+        if (request.dryRun()) {
+            return Response.preview(
+                    "The backup will be loaded into a scratch engine. The cluster's data does not change.");
+        }
+        return operations.start(
+                request, "verify", "Verify " + stored.backup().name(), null, Job.task(host, job -> backups.verify(
+                                stored, job)
+                        .view()));
+    }
+}

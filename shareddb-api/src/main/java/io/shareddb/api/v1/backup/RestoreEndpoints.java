@@ -1,0 +1,164 @@
+package io.shareddb.api.v1.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.backup.Branches;
+import io.shareddb.api.admin.backup.Job;
+import io.shareddb.api.admin.backup.RestorePoint;
+import io.shareddb.api.admin.backup.Restores;
+import io.shareddb.api.admin.backup.Timeline;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Place;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.v1.cluster.OperationEndpoints;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The routes of restores and branches. Thread-safe. */
+record RestoreEndpoints(Timeline timeline, Restores restores, Branches branches, OperationEndpoints operations)
+        implements EndpointGroup {
+    /** Less than another node waits for a request that it has passed on. */
+    private static final int PREVIEW_SECONDS = 10;
+
+    private static final long USUAL_BRANCH_SECONDS = 3600;
+    private static final long MAX_BRANCH_SECONDS = Duration.ofDays(30).toSeconds();
+
+    @Override
+    public String document() {
+        return "restores";
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of("POST", "/v1/restore", Scope.ADMIN, this::restoreToPoint)
+                        .at(Place.LEADER),
+                Endpoint.of("POST", "/v1/backups/{id}/restore", Scope.ADMIN, this::restoreBackup)
+                        .at(Place.LEADER),
+                Endpoint.of("GET", "/v1/previews/{id}", Scope.ADMIN, this::findPreview)
+                        .at(Place.LEADER),
+                Endpoint.of(
+                        "GET", "/v1/branches", Scope.ADMIN, request -> Response.json(Map.of("items", branches.list()))),
+                Endpoint.of("POST", "/v1/branches", Scope.ADMIN, this::createBranch),
+                Endpoint.of("DELETE", "/v1/branches/{id}", Scope.ADMIN, this::deleteBranch));
+    }
+
+    private Response restoreToPoint(Request request) throws InterruptedException {
+        JsonNode body = request.json();
+        if (body.hasNonNull("toSeq") == body.hasNonNull("toTime")) {
+            throw new ProblemException(Problem.badRequest("the request body must contain either toSeq or toTime"));
+        }
+        RestorePoint point = body.hasNonNull("toSeq")
+                ? timeline.atSeq(body.path("toSeq").asText())
+                : timeline.atTime(body.path("toTime").asText());
+        return restore(request, point, body.path("only"));
+    }
+
+    private Response restoreBackup(Request request) throws InterruptedException {
+        return restore(
+                request,
+                timeline.of(timeline.catalog().find(request.path("id"))),
+                request.json().path("only"));
+    }
+
+    private Response restore(Request request, RestorePoint point, JsonNode names) throws InterruptedException {
+        List<String> only = names.valueStream().map(JsonNode::asText).toList();
+
+        if (request.dryRun()) {
+            return preview(request, point, only);
+        }
+        return operations
+                .repeated(request, "restore", null)
+                .orElseGet(() -> operations.start(
+                        request,
+                        "restore",
+                        "Restore " + point.label(),
+                        null,
+                        Job.task(
+                                timeline.host(),
+                                job -> restores.apply(
+                                        point, only, request.caller().name(), job))));
+    }
+
+    /** Everybody may read operations, so their results lack the values of rows. */
+    private Response preview(Request request, RestorePoint point, List<String> only) throws InterruptedException {
+        CompletableFuture<Response> answer = new CompletableFuture<>();
+        Request keyless = new Request(request.caller(), Map.of(), Map.of(), InputStream.nullInputStream());
+        Response started = operations.start(keyless, "preview", "Preview " + point.label(), null, progress -> {
+            try {
+                Restores.Previewed preview =
+                        Job.run(timeline.host(), Optional.of(progress), job -> restores.preview(point, only, job));
+                answer.complete(Response.json(preview));
+                return preview.withoutExamples();
+            } catch (ProblemException e) {
+                answer.completeExceptionally(e);
+                throw e;
+            }
+        });
+        try {
+            return answer.get(PREVIEW_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            return started;
+        } catch (ExecutionException e) {
+            throw (ProblemException) Objects.requireNonNull(e.getCause());
+        }
+    }
+
+    private Response findPreview(Request request) {
+        String id = request.path("id");
+        return Response.json(restores.findPreview(id)
+                .orElseThrow(() -> new ProblemException(Problem.notFound("/v1/previews/" + id))));
+    }
+
+    private Response createBranch(Request request) throws InterruptedException {
+        JsonNode body = request.json();
+        long seconds = body.path("seconds").asLong(USUAL_BRANCH_SECONDS);
+        if (seconds < 1 || seconds > MAX_BRANCH_SECONDS) {
+            throw new ProblemException(
+                    Problem.badRequest("seconds: " + seconds + " (expected: 1 to " + MAX_BRANCH_SECONDS + ")"));
+        }
+        RestorePoint point = body.hasNonNull("at") ? timeline.at(body.path("at").asText()) : timeline.now();
+        var unused = timeline.host().scratchProgram();
+        if (request.dryRun()) {
+            return Response.preview("A scratch engine will be loaded with the state of " + point.label() + ".");
+        }
+        return operations
+                .repeated(request, "branch", null)
+                .orElseGet(() -> operations.start(
+                        request,
+                        "branch",
+                        "Branch at " + point.label(),
+                        null,
+                        Job.task(
+                                timeline.host(),
+                                job -> Map.of("id", branches.create(point, Duration.ofSeconds(seconds), job)))));
+    }
+
+    private Response deleteBranch(Request request) {
+        String id = request.path("id");
+        if (branches.list().stream().noneMatch(branch -> branch.id().equals(id))) {
+            throw new ProblemException(new Problem(
+                    404,
+                    "no-such-branch",
+                    "Branch " + id + " does not exist",
+                    "the branch has expired or is on another node"));
+        }
+        if (request.dryRun()) {
+            return Response.preview("The branch and its data will be deleted.");
+        }
+        branches.delete(id);
+        return Response.nothing();
+    }
+}

@@ -1,0 +1,100 @@
+package io.shareddb.api.v1.cluster;
+
+import io.shareddb.api.admin.Preview;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.check.CheckReport;
+import io.shareddb.api.admin.check.Participant;
+import io.shareddb.api.admin.check.Round;
+import io.shareddb.api.admin.check.SelfCheck;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.remote.OtherNodes;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Place;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.cluster.member.ClusterJson;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The self-check over HTTP. Thread-safe. */
+public final class CheckEndpoints implements EndpointGroup {
+    private static final String PATH = "/v1/check";
+    private static final Duration ANSWERS = Duration.ofSeconds(4);
+
+    private final SelfCheck check;
+    private final OperationEndpoints operations;
+    private final NodeRequests nodes;
+
+    public CheckEndpoints(SelfCheck check, OperationEndpoints operations, NodeRequests nodes) {
+        this.check = check;
+        this.operations = operations;
+        this.nodes = nodes;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of("POST", PATH, Scope.OPERATE, this::start).at(Place.LEADER),
+                Endpoint.of("GET", PATH, Scope.ADMIN, this::report),
+                Endpoint.of("POST", PATH + "/steps", Scope.ADMIN, this::step).at(Place.INTERNAL));
+    }
+
+    @Override
+    public String document() {
+        return "check";
+    }
+
+    private Response start(Request request) {
+        boolean repair = request.json().path("repair").asBoolean();
+        Preview preview = check.preview(repair);
+        if (request.dryRun()) {
+            return Response.json(preview);
+        }
+        return operations.repeated(request, SelfCheck.KIND, null).orElseGet(() -> {
+            preview.require();
+            String title = repair ? "Self-check with repair" : "Self-check";
+            return operations.start(request, SelfCheck.KIND, title, null, progress -> check.run(repair, progress));
+        });
+    }
+
+    /** The newest one that any node has. */
+    private Response report(Request request) throws IOException {
+        List<CheckReport> reports = new ArrayList<>();
+        check.lastReport().ifPresent(reports::add);
+        if (!request.caller().equals(Round.COORDINATOR)) {
+            OtherNodes others =
+                    OtherNodes.ask(nodes, node -> ForwardedRequest.get(PATH, Map.of(), Round.COORDINATOR), ANSWERS);
+            for (Optional<ForwardedResponse> answer : others.answers().values()) {
+                if (answer.isPresent() && answer.get().status() == 200) {
+                    reports.add(ClusterJson.mapper().readValue(answer.get().body(), CheckReport.class));
+                }
+            }
+        }
+        return Response.json(reports.stream()
+                .max(Comparator.comparing(report -> Instant.parse(report.endedAt())))
+                .orElseThrow(() -> new ProblemException(new Problem(
+                        404,
+                        "no-check",
+                        "No self-check report exists",
+                        "no reachable node has completed a self-check"))));
+    }
+
+    private Response step(Request request) throws InterruptedException {
+
+        return check.participant()
+                .answer(request.body(Participant.Call.class))
+                .map(json -> new Response.Whole(200, "application/json", json, Map.of()))
+                .orElseGet(Response::nothing);
+    }
+}

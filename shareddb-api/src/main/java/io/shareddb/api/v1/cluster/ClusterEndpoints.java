@@ -1,0 +1,194 @@
+package io.shareddb.api.v1.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.Preview;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.cluster.ClusterChanges;
+import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.cluster.Previews;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.monitor.NodeView;
+import io.shareddb.api.admin.operation.Task;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Place;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.cluster.peer.PeerReport;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster and its nodes, and what can be changed about them. Thread-safe. */
+public final class ClusterEndpoints implements EndpointGroup {
+    private final ClusterMonitor monitor;
+    private final OperationEndpoints operations;
+    private final ClusterChanges changes;
+    private final NodeComparison nodes;
+
+    public ClusterEndpoints(
+            ManagementService service, ClusterMonitor monitor, OperationEndpoints operations, NodeComparison nodes) {
+        this.nodes = nodes;
+        this.monitor = monitor;
+        this.operations = operations;
+        this.changes = new ClusterChanges(service, monitor);
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of("GET", "/v1/cluster", Scope.READ, request -> Response.json(monitor.view())),
+                Endpoint.of("POST", "/v1/cluster/switchover", Scope.OPERATE, this::switchover),
+                Endpoint.of(
+                        "GET",
+                        "/v1/nodes",
+                        Scope.READ,
+                        request -> Response.json(Map.of("items", monitor.view().nodes()))),
+                Endpoint.of("POST", "/v1/nodes", Scope.ADMIN, this::add),
+                Endpoint.of("GET", "/v1/nodes/{node}", Scope.READ, nodes::node),
+                Endpoint.of("GET", "/v1/nodes/{node}/details", Scope.READ, request -> Response.json(nodes.own()))
+                        .at(Place.INTERNAL),
+                Endpoint.of("DELETE", "/v1/nodes/{node}", Scope.ADMIN, this::remove),
+                Endpoint.of("POST", "/v1/nodes/{node}/drain", Scope.OPERATE, this::drain),
+                Endpoint.of("POST", "/v1/nodes/{node}/resume", Scope.OPERATE, this::resume),
+                Endpoint.of("POST", "/v1/nodes/{node}/reseed", Scope.OPERATE, this::reseed)
+                        .at(Place.NODE));
+    }
+
+    @Override
+    public String document() {
+        return "cluster";
+    }
+
+    private NodeView node(Request request) {
+        return named(request.path("node"));
+    }
+
+    private NodeView named(String node) {
+        return named(monitor, node);
+    }
+
+    /** A node by id or member id; ends the request if there is none. */
+    static NodeView named(ClusterMonitor monitor, String node) {
+        return monitor.node(node)
+                .orElseThrow(() -> new ProblemException(new Problem(
+                        404,
+                        "no-such-node",
+                        "Node " + node + " does not exist",
+                        "node: " + node + " (expected: one of "
+                                + String.join(
+                                        ", ",
+                                        monitor.view().nodes().stream()
+                                                .map(NodeView::id)
+                                                .toList())
+                                + ")")));
+    }
+
+    private Response change(
+            Request request, Preview preview, String kind, String title, @Nullable NodeView node, Task task) {
+        if (request.dryRun()) {
+            return Response.json(preview);
+        }
+        String about = node == null ? null : node.id();
+        return operations.repeated(request, kind, about).orElseGet(() -> {
+            preview.require();
+            return operations.start(request, kind, title, about, task);
+        });
+    }
+
+    private Response switchover(Request request) {
+        JsonNode body = request.json();
+        Optional<NodeView> to = text(body, "to").map(this::named);
+        boolean force = flag(body, "force");
+        return change(
+                request,
+                Previews.switchover(monitor.view(), to.orElse(null)),
+                "switchover",
+                to.map(node -> "Switch over to " + node.id()).orElse("Switch over"),
+                to.orElse(null),
+                progress -> changes.switchover(to.orElse(null), force, progress));
+    }
+
+    private Response add(Request request) throws Exception {
+        String address = text(request.json(), "address")
+                .orElseThrow(() -> new ProblemException(Problem.badRequest(
+                        "address: missing (expected: the node's host, or host:port with its cluster port)")));
+        PeerReport found = changes.find(address);
+        return change(
+                request,
+                Previews.add(monitor.view(), found),
+                "add",
+                "Add " + found.member().name(),
+                null,
+                progress -> changes.add(address, found.member(), progress));
+    }
+
+    private Response drain(Request request) {
+        NodeView node = node(request);
+        return change(
+                request,
+                Previews.drain(monitor.view(), node),
+                "drain",
+                "Drain " + node.id(),
+                node,
+                progress -> changes.drain(node, progress));
+    }
+
+    private Response resume(Request request) throws Exception {
+        NodeView node = node(request);
+        if (request.dryRun()) {
+            return Response.preview(node.id() + " will accept clients again and can become the leader.");
+        }
+        changes.resume(node);
+        return Response.json(node(request));
+    }
+
+    private Response reseed(Request request) {
+        NodeView node = node(request);
+        String reason = request.caller().name() + " requested the reseed";
+        return change(
+                request,
+                Previews.reseed(monitor.view(), node),
+                "reseed",
+                "Reseed " + node.id(),
+                node,
+                progress -> changes.reseed(node, reason, progress));
+    }
+
+    private Response remove(Request request) {
+        if (monitor.node(request.path("node")).isEmpty() && !request.dryRun()) { // removed by the first attempt?
+            Optional<Response> repeated = operations.repeated(request, "remove", request.path("node"));
+            if (repeated.isPresent()) {
+                return repeated.get();
+            }
+        }
+        NodeView node = node(request);
+        boolean force = request.flag("force");
+        return change(
+                request,
+                Previews.remove(monitor.view(), node, force),
+                "remove",
+                "Remove " + node.id(),
+                node,
+                progress -> changes.remove(node, force, progress));
+    }
+
+    static Optional<String> text(JsonNode body, String field) {
+        JsonNode value = body.path(field);
+        if (!value.isMissingNode() && !value.isNull() && !value.isTextual()) {
+            throw new ProblemException(Problem.badRequest(field + ": " + value + " (expected: a string)"));
+        }
+        return Optional.ofNullable(value.textValue()).filter(text -> !text.isEmpty());
+    }
+
+    static boolean flag(JsonNode body, String field) {
+        JsonNode value = body.path(field);
+        if (!value.isMissingNode() && !value.isNull() && !value.isBoolean()) {
+            throw new ProblemException(Problem.badRequest(field + ": " + value + " (expected: true or false)"));
+        }
+        return value.asBoolean();
+    }
+}

@@ -1,0 +1,105 @@
+package io.shareddb.api.v1.cluster;
+
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.monitor.StreamMessage;
+import io.undertow.server.HttpHandler;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.handlers.sse.ServerSentEventConnection;
+import io.undertow.server.handlers.sse.ServerSentEventHandler;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Clients that listen to what happens, as server-sent events. Thread-safe; nothing blocks, and no client has a thread.
+ *
+ * <p>A client that reads too slowly misses states, which the next one replaces. One that leaves too many events
+ * waiting, or reads nothing for long, is hung up on; it comes back with the id of the last event that it got.
+ */
+final class EventStream implements HttpHandler {
+    private static final Logger log = LoggerFactory.getLogger(EventStream.class);
+    private static final int MAX_CLIENTS = 500;
+    private static final int MAX_WAITING = 200;
+    private static final long SILENCE_NANOS = 30_000_000_000L;
+    private static final long RETRY_MILLIS = 1000;
+
+    private final ClusterMonitor monitor;
+    private final ServerSentEventHandler connections;
+
+    EventStream(ClusterMonitor monitor) {
+        this.monitor = monitor;
+        this.connections = new ServerSentEventHandler((connection, lastEventId) -> {
+            Consumer<StreamMessage> client = new Client(connection)::send;
+            connection.addCloseTask(closed -> monitor.unsubscribe(client));
+            connection.sendRetry(RETRY_MILLIS);
+            monitor.subscribe(lastEventId, client);
+            if (!connection.isOpen()) {
+                monitor.unsubscribe(client);
+            }
+        });
+    }
+
+    @Override
+    public void handleRequest(HttpServerExchange exchange) throws Exception {
+        if (monitor.subscriberCount() >= MAX_CLIENTS) {
+            throw new ProblemException(Problem.busy(MAX_CLIENTS + " clients are already reading the event stream"));
+        }
+        connections.handleRequest(exchange);
+    }
+
+    private static final class Client implements ServerSentEventConnection.EventCallback {
+        private final ServerSentEventConnection connection;
+        private int waiting; // guarded by this
+        private long readNanos = System.nanoTime(); // guarded by this
+
+        Client(ServerSentEventConnection connection) {
+            this.connection = connection;
+        }
+
+        void send(StreamMessage message) {
+            synchronized (this) {
+                long now = System.nanoTime();
+                if (waiting == 0) {
+                    readNanos = now;
+                } else if (waiting >= MAX_WAITING || now - readNanos > SILENCE_NANOS) {
+                    hangUp();
+                    return;
+                } else if (message.replaced() && waiting > 2) {
+                    return;
+                }
+                waiting++;
+            }
+            connection.send(message.data(), message.name(), message.id(), this);
+        }
+
+        private void hangUp() {
+            log.debug("disconnecting a client that does not read the event stream");
+            try {
+                connection.close();
+            } catch (IOException e) {
+                log.debug("closing an event stream: {}", e.toString());
+            }
+        }
+
+        @Override
+        public synchronized void done(
+                ServerSentEventConnection sent, @Nullable String data, @Nullable String event, @Nullable String id) {
+            waiting--;
+            readNanos = System.nanoTime();
+        }
+
+        @Override
+        public void failed(
+                ServerSentEventConnection lost,
+                @Nullable String data,
+                @Nullable String event,
+                @Nullable String id,
+                IOException e) {
+            hangUp();
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.shareddb.api.v1.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.monitor.MetricsHistory.Series;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Place;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What happened and how much, lately. Thread-safe. */
+public final class MonitoringEndpoints implements EndpointGroup {
+    private static final Logger log = LoggerFactory.getLogger(MonitoringEndpoints.class);
+    private static final int ANSWER_SECONDS = 4;
+    private static final int DEFAULT_EVENTS = 100;
+    private static final int MAX_EVENTS = 1000;
+    private static final long DAY_SECONDS = 86_400;
+    private static final Pattern RANGE = Pattern.compile("([1-9][0-9]{0,4})([smhd])");
+
+    private final ClusterMonitor monitor;
+    private final NodeRequests nodes;
+    private final EventStream stream;
+
+    public MonitoringEndpoints(ClusterMonitor monitor, NodeRequests nodes) {
+        this.monitor = monitor;
+        this.nodes = nodes;
+        this.stream = new EventStream(monitor);
+    }
+
+    /** A moment that explains a chart. */
+    record Marker(long at, String text) {}
+
+    /** {@code GET /v1/metrics}. */
+    record Metrics(List<Long> times, Map<String, List<@Nullable Double>> series, List<Marker> markers) {}
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of("GET", "/v1/events", Scope.READ, this::events),
+                Endpoint.of("GET", "/v1/metrics", Scope.READ, request -> Response.json(metrics(request))),
+                Endpoint.of(
+                                "GET",
+                                "/v1/nodes/{node}/report",
+                                Scope.READ,
+                                request -> Response.json(
+                                        monitor.report(request.query("after").orElse(""))))
+                        .at(Place.INTERNAL));
+    }
+
+    @Override
+    public String document() {
+        return "monitoring";
+    }
+
+    /** A stream for those that accept one, else what there is. */
+    private Response events(Request request) {
+        int limit = request.query("limit", DEFAULT_EVENTS, 1, MAX_EVENTS);
+        Optional<String> kind = request.query("kind");
+        return request.accept().contains("text/event-stream")
+                ? new Response.Detached(stream)
+                : Response.json(Map.of("items", monitor.events(limit, kind)));
+    }
+
+    private Metrics metrics(Request request) throws InterruptedException {
+        long seconds = seconds(request.query("range").orElse("1h"));
+        long now = monitor.clock().instant().getEpochSecond();
+        boolean complete = monitor.history().since(seconds) <= now - seconds + 60;
+        Map<Long, Map<String, Double>> other =
+                complete || request.flag("here") ? Map.of() : elsewhere(request, now - seconds);
+        Series series = monitor.history().last(now, seconds, other);
+        List<Marker> markers = monitor.events(MAX_EVENTS, Optional.empty()).stream()
+                .filter(event -> event.kind().equals("leader") || event.level().equals("error"))
+                .map(event -> new Marker(Instant.parse(event.at()).getEpochSecond(), event.text()))
+                .filter(marker -> marker.at() > now - seconds)
+                .toList();
+        return new Metrics(series.times(), series.series(), markers);
+    }
+
+    private static long seconds(String range) {
+        Matcher matcher = RANGE.matcher(range);
+        if (matcher.matches()) {
+            long unit =
+                    switch (matcher.group(2)) {
+                        case "s" -> 1;
+                        case "m" -> 60;
+                        case "h" -> 3600;
+                        default -> DAY_SECONDS;
+                    };
+            return Math.min(Long.parseLong(matcher.group(1)) * unit, DAY_SECONDS);
+        }
+        throw new ProblemException(
+                Problem.badRequest("range: " + range + " (expected: a duration such as 15m, 1h or 24h)"));
+    }
+
+    /** What the node knows that has watched for longest; nothing if none answers. */
+    private Map<Long, Map<String, Double>> elsewhere(Request request, long from) throws InterruptedException {
+        Map<String, String> query = new HashMap<>(request.query());
+        query.put("here", "true");
+        List<CompletableFuture<ForwardedResponse>> answers = nodes.others().stream()
+                .map(node -> nodes.send(node, ForwardedRequest.get("/v1/metrics", query, request.caller()))
+                        .toCompletableFuture())
+                .toList();
+        Map<Long, Map<String, Double>> most = Map.of();
+        for (CompletableFuture<ForwardedResponse> answer : answers) {
+            try {
+                Map<Long, Map<String, Double>> points =
+                        points(answer.get(ANSWER_SECONDS, TimeUnit.SECONDS).json(), from);
+                most = points.size() > most.size() ? points : most;
+            } catch (ExecutionException | TimeoutException | IOException e) {
+                log.debug(
+                        "cannot get the metrics history from another node: {}", e.toString()); // the charts begin later
+            }
+        }
+        return most;
+    }
+
+    private static Map<Long, Map<String, Double>> points(JsonNode metrics, long from) {
+        Map<Long, Map<String, Double>> points = new HashMap<>();
+        JsonNode times = metrics.path("times");
+        for (int i = 0; i < times.size(); i++) {
+            Map<String, Double> point = new HashMap<>();
+            for (Map.Entry<String, JsonNode> one : metrics.path("series").properties()) {
+                if (one.getValue().path(i).isNumber()) {
+                    point.put(one.getKey(), one.getValue().path(i).asDouble());
+                }
+            }
+            if (times.path(i).asLong() > from) {
+                points.put(times.path(i).asLong(), point);
+            }
+        }
+        return points;
+    }
+}

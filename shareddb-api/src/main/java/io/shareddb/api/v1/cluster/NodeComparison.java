@@ -1,0 +1,69 @@
+package io.shareddb.api.v1.cluster;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.shareddb.api.admin.cluster.NodeDetails;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.monitor.NodeView;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.cluster.member.ClusterJson;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** One node, compared with the others. Thread-safe. */
+public final class NodeComparison {
+    private final NodeDetails.Source own;
+    private final ClusterMonitor monitor;
+    private final NodeQuestions nodes;
+
+    public NodeComparison(NodeDetails.Source own, ClusterMonitor monitor, NodeQuestions nodes) {
+        this.own = own;
+        this.monitor = monitor;
+        this.nodes = nodes;
+    }
+
+    /**
+     * A variable of the node's engine.
+     *
+     * @param others the values of other nodes that have another one, for people; null if all have the same
+     */
+    record Variable(String name, String value, @Nullable String others) {}
+
+    /** What this node tells of itself. */
+    NodeDetails own() {
+        return own.details();
+    }
+
+    /** The node that the path of {@code request} names. */
+    Response node(Request request) throws InterruptedException {
+        NodeView node = ClusterEndpoints.named(monitor, request.path("node"));
+        NodeQuestions.Answers answers = nodes.ask(other -> "/v1/nodes/" + other + "/details", request);
+        Map<String, NodeDetails> details = new TreeMap<>();
+        answers.bodies().forEach((name, body) -> details.put(name, NodeDetails.read(body)));
+        details.put(monitor.name(monitor.own().id()), own.details());
+        NodeDetails its = details.remove(node.id());
+        ObjectNode answer = ClusterJson.mapper().valueToTree(node);
+        answer.set("stages", ClusterJson.mapper().valueToTree(its == null ? List.of() : its.stages()));
+        answer.set("settings", ClusterJson.mapper().valueToTree(its == null ? List.of() : compared(its, details)));
+        answer.set("missing", ClusterJson.mapper().valueToTree(answers.missing()));
+        return Response.json(answer);
+    }
+
+    private static List<Variable> compared(NodeDetails its, Map<String, NodeDetails> others) {
+        List<Variable> variables = new ArrayList<>();
+        its.variables().forEach((name, value) -> {
+            List<String> different = new ArrayList<>();
+            others.forEach((node, details) -> {
+                String other = details.variables().get(name);
+                if (other != null && !other.equals(value)) {
+                    different.add(other + " on " + node);
+                }
+            });
+            variables.add(new Variable(name, value, different.isEmpty() ? null : String.join(", ", different)));
+        });
+        return variables;
+    }
+}

@@ -1,0 +1,82 @@
+package io.shareddb.api.v1.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.log.NodeId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * Asks all other nodes the same at once. Who does not answer within some seconds is missing. Thread-safe; blocks.
+ */
+public final class NodeQuestions {
+    /** The parameter of what a node is to answer by itself. */
+    static final String HERE = "here";
+
+    private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(4);
+
+    private final NodeRequests nodes;
+    private final ClusterMonitor monitor;
+
+    public NodeQuestions(NodeRequests nodes, ClusterMonitor monitor) {
+        this.nodes = nodes;
+        this.monitor = monitor;
+    }
+
+    /**
+     * What they said.
+     *
+     * @param bodies by node
+     * @param missing nodes that did not answer
+     */
+    record Answers(Map<String, JsonNode> bodies, List<String> missing) {}
+
+    /** {@code GET path} with the parameters and the rights of {@code request}. */
+    Answers ask(String path, Request request) throws InterruptedException {
+        return ask(node -> path, request);
+    }
+
+    /** The same with a path for each node. */
+    Answers ask(Function<NodeId, String> path, Request request) throws InterruptedException {
+        Map<String, String> query = new HashMap<>(request.query());
+        query.put(HERE, "true");
+        Map<NodeId, CompletableFuture<ForwardedResponse>> asked = new LinkedHashMap<>();
+        for (NodeId node : nodes.others()) {
+            asked.put(
+                    node,
+                    nodes.send(node, ForwardedRequest.get(path.apply(node), query, request.caller()))
+                            .toCompletableFuture());
+        }
+        long end = System.nanoTime() + LIMIT_NANOS;
+        Map<String, JsonNode> bodies = new LinkedHashMap<>();
+        List<String> missing = new ArrayList<>();
+        for (Map.Entry<NodeId, CompletableFuture<ForwardedResponse>> one : asked.entrySet()) {
+            String name = monitor.name(one.getKey());
+            try {
+                long left = Math.max(0, end - System.nanoTime());
+                ForwardedResponse answer = one.getValue().get(left, TimeUnit.NANOSECONDS);
+                if (answer.status() == 200) {
+                    bodies.put(name, answer.json());
+                } else {
+                    missing.add(name);
+                }
+            } catch (ExecutionException | TimeoutException | IOException e) {
+                missing.add(name);
+            }
+        }
+        return new Answers(bodies, missing);
+    }
+}

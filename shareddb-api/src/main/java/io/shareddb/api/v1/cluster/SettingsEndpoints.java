@@ -1,0 +1,162 @@
+package io.shareddb.api.v1.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.Preview;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.settings.ChangedSettings;
+import io.shareddb.api.admin.settings.SettingGroup;
+import io.shareddb.api.admin.settings.SettingsService;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Place;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Settings of all nodes, and who may connect. Thread-safe. */
+public final class SettingsEndpoints implements EndpointGroup {
+    private static final long SPREADS_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long LOOK_MILLIS = 100;
+
+    private final SettingsService service;
+    private final ClusterMonitor monitor;
+    private final NodeQuestions nodes;
+
+    public SettingsEndpoints(SettingsService service, ClusterMonitor monitor, NodeQuestions nodes) {
+        this.service = service;
+        this.monitor = monitor;
+        this.nodes = nodes;
+    }
+
+    /**
+     * {@code GET /v1/settings}.
+     *
+     * @param missing nodes that did not say what they have
+     */
+    record Config(List<SettingGroup> groups, List<String> missing) {}
+
+    /**
+     * {@code PATCH /v1/settings}.
+     *
+     * @param changed all that was ever changed
+     * @param missing nodes that do not have it yet: they get it when they are back
+     */
+    record Changed(Map<String, String> changed, List<String> missing) {}
+
+    /** @param rule null: clients from there are refused */
+    record Check(@Nullable String rule, List<String> ports) {}
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of("GET", "/v1/settings", Scope.READ, this::config),
+                Endpoint.of("PATCH", "/v1/settings", Scope.ADMIN, this::change).at(Place.LEADER),
+                Endpoint.of("GET", "/v1/access", Scope.READ, request -> Response.json(service.access())),
+                Endpoint.of("GET", "/v1/access/check", Scope.READ, this::check));
+    }
+
+    @Override
+    public String document() {
+        return "settings";
+    }
+
+    private Response config(Request request) throws InterruptedException {
+        if (request.flag(NodeQuestions.HERE)) {
+            return Response.json(new Config(service.groups(), List.of()));
+        }
+        NodeQuestions.Answers answers = nodes.ask("/v1/settings", request);
+        Map<String, Map<String, String>> values = new TreeMap<>(); // by setting, then by node
+        answers.bodies().forEach((node, body) -> {
+            for (JsonNode group : body.path("groups")) {
+                for (JsonNode setting : group.path("settings")) {
+                    if (setting.path("value").isTextual()) {
+                        values.computeIfAbsent(setting.path("name").asText(), name -> new TreeMap<>())
+                                .put(node, setting.path("value").asText());
+                    }
+                }
+            }
+        });
+        List<SettingGroup> groups = new ArrayList<>();
+        for (SettingGroup group : service.groups()) {
+            groups.add(new SettingGroup(
+                    group.name(),
+                    group.settings().stream()
+                            .map(own -> own.with(others(own, values.getOrDefault(own.name(), Map.of()))))
+                            .toList()));
+        }
+        return Response.json(new Config(groups, answers.missing()));
+    }
+
+    private static Map<String, String> others(SettingGroup.One own, Map<String, String> values) {
+        Map<String, String> others = new TreeMap<>(values);
+        others.values().removeIf(value -> value.equals(own.value()));
+        return others;
+    }
+
+    private Response change(Request request) throws InterruptedException {
+        Map<String, Optional<String>> values = values(request.json());
+        ChangedSettings next =
+                service.changedBy(values, Long.parseLong(monitor.view().epoch()));
+        List<String> texts = new ArrayList<>();
+        values.forEach((name, value) ->
+                texts.add(name + value.map(text -> " is " + text).orElse(" is reset to each node's startup value")));
+        if (request.dryRun()) {
+            Preview.Builder checks = new Preview.Builder();
+            texts.forEach(text -> checks.ok(text + " on all nodes, effective immediately."));
+            return Response.json(checks.build());
+        }
+        service.take(next);
+        monitor.happened(
+                "settings",
+                "info",
+                null,
+                String.join(", ", texts),
+                "Changed by " + request.caller().name() + ".");
+        return Response.json(new Changed(next.values(), awaitEverywhere(next)));
+    }
+
+    /** Nodes that do not have it in time. */
+    private List<String> awaitEverywhere(ChangedSettings next) throws InterruptedException {
+        long began = System.nanoTime();
+        while (monitor.awaitsSettings(next) && System.nanoTime() - began < SPREADS_NANOS) {
+            TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            monitor.ask();
+        }
+        return monitor.without(next);
+    }
+
+    private static Map<String, Optional<String>> values(JsonNode body) {
+        if (!body.isObject() || body.isEmpty()) {
+            throw new ProblemException(
+                    Problem.badRequest("the request body contains no settings (expected: {\"NAME\": \"value\", …})"));
+        }
+        Map<String, Optional<String>> values = new LinkedHashMap<>();
+        body.properties().forEach(field -> {
+            if (field.getValue().isContainerNode()) {
+                throw new ProblemException(
+                        Problem.badRequest(field.getKey() + ": " + field.getValue() + " (expected: a string or null)"));
+            }
+            values.put(
+                    field.getKey(),
+                    field.getValue().isNull()
+                            ? Optional.empty()
+                            : Optional.of(field.getValue().asText()));
+        });
+        return values;
+    }
+
+    private Response check(Request request) {
+        Optional<String> rule = service.rule(request.query("address").orElse(""));
+        return Response.json(new Check(rule.orElse(null), rule.isPresent() ? service.ports() : List.of()));
+    }
+}

@@ -1,0 +1,290 @@
+package io.shareddb.api.v1.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.JsonBytes;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.query.CsvResultWriter;
+import io.shareddb.api.admin.query.DatabaseList;
+import io.shareddb.api.admin.query.JsonResultWriter;
+import io.shareddb.api.admin.query.QueryRequest;
+import io.shareddb.api.admin.query.QueryRun;
+import io.shareddb.api.admin.query.ResultWriter;
+import io.shareddb.api.admin.query.RowChanges;
+import io.shareddb.api.admin.query.RowFilter;
+import io.shareddb.api.admin.query.RowKey;
+import io.shareddb.api.admin.query.RowOrder;
+import io.shareddb.api.admin.query.RowPage;
+import io.shareddb.api.admin.query.SqlConnections;
+import io.shareddb.api.admin.query.SqlProblems;
+import io.shareddb.api.admin.query.SqlSession;
+import io.shareddb.api.admin.query.TableStructure;
+import io.shareddb.api.admin.query.Values;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.cluster.member.ClusterJson;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Databases, tables, rows and queries, by whichever node is asked. Thread-safe. */
+public final class DataEndpoints implements EndpointGroup {
+    private static final String TABLE = "/v1/databases/{database}/tables/{table}";
+    private static final String ROW = TABLE + "/rows/{row}";
+
+    private static final Set<String> SYSTEM =
+            Set.of("mysql", "information_schema", "performance_schema", "sys", "shareddb");
+    private static final Set<String> ROW_FIELDS = Set.of("values", "expected");
+
+    private static final int DEFAULT_PAGE_ROWS = 100;
+    private static final int MAX_PAGE_ROWS = 10_000;
+    private static final int USUAL_ROWS = 1000;
+
+    /** One document is complete before it is sent; longer results come line by line. */
+    private static final long MAX_DOCUMENT_BYTES = 64 << 20;
+
+    private final SqlConnections connections;
+
+    private final Function<String, SqlConnections> past;
+
+    /** Of the present, and of the state that {@code past} gives for a sequence number. */
+    public DataEndpoints(SqlConnections connections, Function<String, SqlConnections> past) {
+        this.past = past;
+        this.connections = connections;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of(
+                        "GET",
+                        "/v1/databases",
+                        Scope.READ,
+                        reading((session, request) -> Response.json(DatabaseList.read(session.connection())))),
+                Endpoint.of(
+                        "GET",
+                        TABLE,
+                        Scope.READ,
+                        reading((session, request) ->
+                                Response.json(table(session, request).withForeignKeys(session.connection())))),
+                Endpoint.of("GET", TABLE + "/rows", Scope.READ, reading(DataEndpoints::rows)),
+                Endpoint.of(
+                        "POST",
+                        TABLE + "/rows",
+                        Scope.WRITE,
+                        writing((session, request) ->
+                                response(new RowChanges(session, table(session, request), request.dryRun())
+                                        .insert(object(request, "values"))))),
+                Endpoint.of("PATCH", ROW, Scope.WRITE, writing(DataEndpoints::update)),
+                Endpoint.of("DELETE", ROW, Scope.WRITE, writing(DataEndpoints::delete)),
+                Endpoint.of("POST", "/v1/query", Scope.READ, this::query));
+    }
+
+    @Override
+    public String document() {
+        return "data";
+    }
+
+    private interface Task {
+        Response execute(SqlSession session, Request request) throws SQLException, IOException;
+    }
+
+    private Endpoint.Handler reading(Task task) {
+        return request -> with(connections, SqlConnections.Options.reading(), request, task);
+    }
+
+    private Endpoint.Handler writing(Task task) {
+        return request -> with(connections, SqlConnections.Options.writing(), request, task);
+    }
+
+    private static Response with(SqlConnections connections, SqlConnections.Options options, Request request, Task task)
+            throws IOException {
+        try (SqlSession session = open(connections, options, request)) {
+            try {
+                return task.execute(session, request);
+            } catch (SQLException e) {
+                throw problem(session, options, e);
+            }
+        }
+    }
+
+    private SqlConnections connectionsFor(QueryRequest query) {
+        return query.atSeq().isEmpty() ? connections : past.apply(query.atSeq());
+    }
+
+    private static SqlSession open(SqlConnections connections, SqlConnections.Options options, Request request) {
+        try {
+            return connections.open(request.caller(), options);
+        } catch (SQLException e) {
+            throw SqlProblems.of(e);
+        }
+    }
+
+    private static ProblemException problem(SqlSession session, SqlConnections.Options options, SQLException error) {
+        return session.isExpired()
+                ? new ProblemException(new Problem(
+                        504,
+                        "time-limit",
+                        "The statement took longer than " + options.limit().toSeconds() + " s",
+                        "the statement was killed",
+                        "Reduce the number of rows that the statement reads, for example with an index, or"
+                                + " raise timeoutSeconds."))
+                : SqlProblems.of(error);
+    }
+
+    /**
+     * Tokens have no account whose rights would bound them, so those for less than everything see no tables of the
+     * system, which hold password hashes, and execute no statements of their own.
+     */
+    private static void checkBounded(Request request, boolean allowed, String what) {
+        Caller caller = request.caller();
+        if (caller.login() == null && !caller.scope().includes(Scope.ADMIN) && !allowed) {
+            throw new ProblemException(
+                    Problem.forbidden(what + " requires a database account or an API token with the scope admin"));
+        }
+    }
+
+    private static TableStructure table(SqlSession session, Request request) throws SQLException {
+        String database = request.path("database").toLowerCase(Locale.ROOT);
+        checkBounded(request, !SYSTEM.contains(database), "the database " + database);
+        return TableStructure.read(session.connection(), request.path("database"), request.path("table"));
+    }
+
+    private static JsonNode object(Request request, String name) {
+        return object(Values.read(request.body()), name);
+    }
+
+    private static JsonNode object(JsonNode body, String name) {
+        body.fieldNames().forEachRemaining(field -> {
+            if (!ROW_FIELDS.contains(field)) {
+                throw new ProblemException(Problem.badRequest(field + " (expected: one of " + ROW_FIELDS + ")"));
+            }
+        });
+        JsonNode value = body.path(name);
+        if (value.isMissingNode() || value.isNull()) {
+            return JsonNodeFactory.instance.objectNode();
+        }
+        if (!value.isObject()) {
+            throw new ProblemException(Problem.badRequest(name + " (expected: {\"column\": value})"));
+        }
+        return value;
+    }
+
+    private static Response rows(SqlSession session, Request request) throws SQLException, IOException {
+        RowPage page = page(table(session, request), request);
+        return watched(request, session, () -> SpooledDocument.of(out -> page.write(session, out)));
+    }
+
+    private static Response update(SqlSession session, Request request) throws SQLException, IOException {
+        JsonNode body = Values.read(request.body());
+        TableStructure table = table(session, request);
+        return response(new RowChanges(session, table, request.dryRun())
+                .update(
+                        RowKey.of(table, request.encodedPath("row"), Request::decoded),
+                        object(body, "values"),
+                        object(body, "expected")));
+    }
+
+    private static Response delete(SqlSession session, Request request) throws SQLException, IOException {
+        TableStructure table = table(session, request);
+        return response(new RowChanges(session, table, request.dryRun())
+                .delete(RowKey.of(table, request.encodedPath("row"), Request::decoded)));
+    }
+
+    private Response query(Request request) throws IOException {
+        checkBounded(request, false, "a statement");
+        String accepted =
+                request.accept().toLowerCase(Locale.ROOT).replaceFirst("application/json.*", ""); // the first wins
+        if (accepted.contains("application/x-ndjson")) {
+            return stream(request, "application/x-ndjson", out -> new JsonResultWriter(out, true, Long.MAX_VALUE));
+        }
+        if (accepted.contains("text/csv")) {
+            boolean formulas = request.flag("formulas");
+            return stream(request, "text/csv; charset=utf-8", out -> new CsvResultWriter(out, formulas));
+        }
+        QueryRequest query = QueryRequest.of(request.caller(), request.body(), USUAL_ROWS);
+        return with(connectionsFor(query), query.options(), request, (session, same) -> {
+            SpooledDocument.Content result = out -> new QueryRun(session, query)
+                    .execute()
+                    .writeTo(new JsonResultWriter(out, false, MAX_DOCUMENT_BYTES));
+            return watched(request, session, () -> SpooledDocument.of(result));
+        });
+    }
+
+    private interface Execution<T> {
+        T execute() throws SQLException, IOException;
+    }
+
+    /** Ends the statement when nobody waits for it any more. */
+    private static <T> T watched(Request request, SqlSession session, Execution<T> execution)
+            throws SQLException, IOException {
+        Runnable end = request.client().onHangUp(session::cancel);
+        try {
+            return execution.execute();
+        } finally {
+            end.run();
+        }
+    }
+
+    private interface Format {
+        ResultWriter writer(OutputStream out) throws IOException;
+    }
+
+    /** What goes wrong before the first row is a problem; what does later breaks the answer off. */
+    private Response stream(Request request, String mediaType, Format format) throws IOException {
+        QueryRequest query = QueryRequest.of(request.caller(), request.body(), 0);
+        SqlSession session = open(connectionsFor(query), query.options(), request);
+        try {
+            QueryRun.Executed executed = watched(request, session, () -> new QueryRun(session, query).execute());
+            return new Response.Streamed(mediaType, Map.of(), out -> {
+                try (session) {
+                    executed.writeTo(format.writer(out));
+                } catch (SQLException e) {
+                    throw new IOException(e.getMessage(), e);
+                }
+            });
+        } catch (SQLException e) {
+            ProblemException problem = problem(session, query.options(), e);
+            session.close();
+            throw problem;
+        } catch (IOException | RuntimeException e) {
+            session.close();
+            throw e;
+        }
+    }
+
+    private static RowPage page(TableStructure table, Request request) {
+        RowOrder order = RowOrder.of(table, request.query("sort").orElse(""));
+        return new RowPage(
+                table,
+                request.query("filter").map(filter -> RowFilter.of(table, filter)),
+                order,
+                request.query("after").map(order::after),
+                request.query("offset", 0, 0, Integer.MAX_VALUE),
+                request.query("limit", DEFAULT_PAGE_ROWS, 1, MAX_PAGE_ROWS),
+                request.query("maxValueBytes", 0, 0, Integer.MAX_VALUE));
+    }
+
+    private static Response response(RowChanges.Result result) {
+        if (result instanceof RowChanges.DryRun dryRun) {
+            return Response.preview(dryRun.effect());
+        }
+        if (result instanceof RowChanges.Conflict conflict) {
+            ObjectNode body = ClusterJson.mapper().valueToTree(conflict.problem());
+            body.set("current", conflict.current());
+            return new Response.Whole(conflict.problem().status(), Problem.MEDIA_TYPE, JsonBytes.of(body), Map.of());
+        }
+        return Response.json(result instanceof RowChanges.Inserted ? 201 : 200, result);
+    }
+}

@@ -1,0 +1,80 @@
+package io.shareddb.api.v1.data;
+
+import io.shareddb.api.http.endpoint.Response;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.sql.SQLException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A JSON answer that is complete before it is sent, so that an error in its last row is still a problem with a status.
+ * A large one waits in a temporary file instead of the heap. One thread.
+ */
+final class SpooledDocument extends OutputStream {
+    private static final String MEDIA_TYPE = "application/json";
+    private static final int MAX_BUFFERED_BYTES = 128 << 10;
+
+    private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+    private @Nullable FileChannel file;
+
+    /** Writes a document, in small pieces. */
+    interface Content {
+        void writeTo(OutputStream out) throws SQLException, IOException;
+    }
+
+    private SpooledDocument() {}
+
+    /** 200 with what {@code content} writes. The response owns the file, and deletes it when it is sent. */
+    static Response of(Content content) throws SQLException, IOException {
+        SpooledDocument document = new SpooledDocument();
+        try {
+            content.writeTo(document);
+            return document.response();
+        } catch (SQLException | IOException | RuntimeException e) {
+            if (document.file != null) {
+                document.file.close();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        if (buffer.size() + length > MAX_BUFFERED_BYTES) {
+            if (file == null) {
+                file = FileChannel.open(
+                        Files.createTempFile("shareddb-result", ".json"), // readable by its owner alone
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.DELETE_ON_CLOSE);
+            }
+            buffer.writeTo(Channels.newOutputStream(file));
+            buffer.reset();
+        }
+        buffer.write(bytes, offset, length);
+    }
+
+    private Response response() {
+        FileChannel beginning = file;
+        if (beginning == null) {
+            return new Response.Whole(200, MEDIA_TYPE, buffer.toByteArray(), Map.of());
+        }
+        return new Response.Streamed(MEDIA_TYPE, Map.of(), out -> {
+            try (beginning) {
+                Channels.newInputStream(beginning.position(0)).transferTo(out);
+                buffer.writeTo(out);
+            }
+        });
+    }
+}

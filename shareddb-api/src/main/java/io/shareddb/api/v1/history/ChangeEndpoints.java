@@ -1,0 +1,158 @@
+package io.shareddb.api.v1.history;
+
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.engine.mysql.changes.ArchiveTail;
+import io.shareddb.engine.mysql.changes.ChangeDecoder;
+import io.shareddb.engine.mysql.changes.TableFilter;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.log.archive.TransactionRecord;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * {@code GET /v1/changes}. Each reader has a thread that reads the log at the reader's pace, so nothing is queued for
+ * it and no commit waits for it. Thread-safe.
+ */
+public final class ChangeEndpoints implements EndpointGroup {
+    private static final String EVENTS = "text/event-stream";
+    private static final String LINES = "application/x-ndjson";
+
+    /** A quarter of the server's threads. */
+    private static final int MAX_READERS = 8;
+
+    private static final Duration HEARTBEAT = Duration.ofSeconds(1);
+    private static final Duration CATCH_UP = Duration.ofSeconds(2);
+
+    private final Supplier<Optional<LogArchive>> archive;
+    private final BooleanSupplier cutOff;
+    private final ChangeDecoder decoder = new ChangeDecoder();
+    private final Semaphore readers = new Semaphore(MAX_READERS);
+
+    /** Transactions {@code from} to {@code to}, both included. */
+    private record Selection(LogArchive log, long from, long to, TableFilter tables) {}
+
+    /**
+     * Of this node's log.
+     *
+     * @param archive empty before the node is a member
+     * @param cutOff whether it has been without a leader for so long that readers should ask another node
+     */
+    public ChangeEndpoints(Supplier<Optional<LogArchive>> archive, BooleanSupplier cutOff) {
+        this.archive = archive;
+        this.cutOff = cutOff;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(Endpoint.of("GET", "/v1/changes", Scope.OPERATE, this::changes));
+    }
+
+    @Override
+    public String document() {
+        return "changes";
+    }
+
+    private Response changes(Request request) throws InterruptedException {
+        boolean events = request.accept().contains(EVENTS);
+        Selection selection = select(request, request.query("follow").isPresent() ? request.flag("follow") : events);
+        return new Response.Streamed(events ? EVENTS : LINES, Map.of("X-Accel-Buffering", "no"), out -> {
+            if (!readers.tryAcquire()) {
+                throw new ProblemException(
+                        Problem.busy(MAX_READERS + " clients are already reading the change stream from this node"));
+            }
+            try {
+                stream(selection, new ChangeWriter(out, events));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted", e);
+            } finally {
+                readers.release();
+            }
+        });
+    }
+
+    private Selection select(Request request, boolean follow) throws InterruptedException {
+        TableFilter tables = tables(request);
+        LogArchive log = archive.get()
+                .filter(any -> !cutOff.getAsBoolean())
+                .orElseThrow(
+                        () -> new ProblemException(Problem.unavailable("this node has no leader; try another node")));
+        long from = seq(request, Request.LAST_EVENT_ID, 0)
+                .map(last -> last + 1)
+                .or(() -> seq(request, "from", 1))
+                .orElse(log.committed().seq() + 1);
+        long to = seq(request, "to", from - 1).orElse(Long.MAX_VALUE);
+        if (from < log.firstSeq()) {
+            throw new ProblemException(new Problem(
+                    410,
+                    "history-dropped",
+                    "Transaction " + from + " is no longer retained",
+                    "the transaction history of this node starts at " + log.firstSeq(),
+                    "Try another node, or start from a new copy of the data."));
+        }
+        if (!ArchiveTail.await(log, from - 1, CATCH_UP)) {
+            throw new ProblemException(new Problem(
+                    409,
+                    "ahead-of-history",
+                    "This node does not have transaction " + (from - 1) + " yet",
+                    "the transaction history of this node ends at "
+                            + log.committed().seq(),
+                    "Retry, or try another node."));
+        }
+        return new Selection(
+                log, from, follow ? to : Math.min(to, log.committed().seq()), tables);
+    }
+
+    private static TableFilter tables(Request request) {
+        try {
+            return TableFilter.parse(request.query("tables").orElse(""));
+        } catch (IllegalArgumentException e) {
+            throw new ProblemException(Problem.badRequest(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private static Optional<Long> seq(Request request, String name, long least) {
+        return request.query(name).map(text -> {
+            if (!text.matches("\\d{1,18}") || Long.parseLong(text) < least) {
+                throw new ProblemException(Problem.badRequest(
+                        name + ": " + text + " (expected: a sequence number from " + least + " on)"));
+            }
+            return Long.parseLong(text);
+        });
+    }
+
+    private void stream(Selection selection, ChangeWriter writer) throws IOException, InterruptedException {
+        long seq = selection.from() - 1;
+        try (ArchiveTail tail = new ArchiveTail(selection.log(), selection.from())) {
+            writer.progress("position", seq);
+            long reportedNanos = System.nanoTime();
+            while (seq < selection.to()) {
+                TransactionRecord next = tail.next(writer::flush);
+                if (next != null) {
+                    writer.begin(next);
+                    writer.commit(decoder.decode(next, selection.tables(), writer));
+                    seq = next.seq();
+                } else if (cutOff.getAsBoolean()) {
+                    throw new IOException("this node has no leader");
+                }
+                if (System.nanoTime() - reportedNanos >= HEARTBEAT.toNanos()) {
+                    writer.progress("position", seq);
+                    reportedNanos = System.nanoTime();
+                }
+            }
+        }
+        writer.progress("end", seq);
+    }
+}

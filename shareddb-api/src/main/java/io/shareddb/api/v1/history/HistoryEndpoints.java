@@ -1,0 +1,341 @@
+package io.shareddb.api.v1.history;
+
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.history.OnConflict;
+import io.shareddb.api.admin.history.Reversal;
+import io.shareddb.api.admin.query.SqlConnections;
+import io.shareddb.api.admin.query.SqlProblems;
+import io.shareddb.api.admin.query.SqlSession;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.engine.mysql.history.HistoryBucket;
+import io.shareddb.engine.mysql.history.HistoryFilter;
+import io.shareddb.engine.mysql.history.HistoryPage;
+import io.shareddb.engine.mysql.history.RowChange;
+import io.shareddb.engine.mysql.history.RowSearch;
+import io.shareddb.engine.mysql.history.TransactionDecoder;
+import io.shareddb.engine.mysql.history.TransactionHistory;
+import io.shareddb.engine.mysql.history.TransactionOverview;
+import io.shareddb.log.archive.TransactionRecord;
+import io.shareddb.protocol.wire.MalformedPacketException;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Transactions of the history. They hold rows of all tables, so whoever asks must be allowed to operate the cluster.
+ * Thread-safe.
+ */
+public final class HistoryEndpoints implements EndpointGroup {
+    static final Caller CLUSTER = new Caller("cluster", Scope.ADMIN, "127.0.0.1", null);
+
+    private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
+    private static final int BUCKETS = 120;
+    private static final int WAIT_SECONDS = 15;
+    private static final int PAGE_BYTES = 2 << 20;
+    private static final int ROW_BYTES = 64 << 10;
+    private static final SqlConnections.Options UNDOING =
+            new SqlConnections.Options("", true, "node", Duration.ofMinutes(2));
+
+    private final Supplier<Optional<TransactionHistory>> history;
+    private final SqlConnections connections;
+    private final OriginEndpoints origins;
+    private final Clock clock;
+    private final Semaphore readers = new Semaphore(2, true);
+
+    /**
+     * Of this node's history.
+     *
+     * @param history empty before it is a member
+     * @param connections to change rows on behalf of callers
+     */
+    public HistoryEndpoints(
+            Supplier<Optional<TransactionHistory>> history,
+            OriginEndpoints origins,
+            SqlConnections connections,
+            Clock clock) {
+        this.origins = origins;
+        this.history = history;
+        this.connections = connections;
+        this.clock = clock;
+    }
+
+    /**
+     * The answer to {@code GET /v1/transactions}.
+     *
+     * @param items the newest first
+     * @param before for the next page, {@code ?before=}; null if there are no older ones
+     * @param complete false if the time was up before enough were found; {@code before} goes on
+     * @param oldest sequence number of the oldest transaction that is kept
+     * @param missing nodes that did not tell who made their transactions
+     */
+    record Page(
+            List<TransactionView> items,
+            @Nullable String before,
+            boolean complete,
+            String oldest,
+            Set<String> missing) {}
+
+    /** The answer to {@code GET /v1/transactions/histogram}. */
+    record Chart(String from, double bucketSeconds, List<HistoryBucket> buckets) {}
+
+    private record Period(Instant from, Instant to) {}
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of("GET", "/v1/transactions", Scope.OPERATE, limited(this::list)),
+                Endpoint.of("GET", "/v1/transactions/histogram", Scope.OPERATE, limited(this::chart)),
+                Endpoint.of("GET", "/v1/transactions/{seq}", Scope.OPERATE, limited(this::one)),
+                Endpoint.of("POST", "/v1/transactions/{seq}/undo", Scope.OPERATE, limited(this::revert)));
+    }
+
+    @Override
+    public String document() {
+        return "history";
+    }
+
+    /** Decoded rows take much of a small heap, so only two requests read at a time. */
+    private Endpoint.Handler limited(Endpoint.Handler handler) {
+        return request -> {
+            if (!readers.tryAcquire(WAIT_SECONDS, TimeUnit.SECONDS)) {
+                throw new ProblemException(
+                        Problem.busy("too many requests are reading the transaction history; try again"));
+            }
+            try {
+                return handler.handle(request);
+            } finally {
+                readers.release();
+            }
+        };
+    }
+
+    private TransactionHistory history() {
+        return history.get().orElseThrow(HistoryEndpoints::noMember);
+    }
+
+    static ProblemException noMember() {
+        return new ProblemException(
+                Problem.unavailable("this node has not joined a cluster yet, so it has no transaction history"));
+    }
+
+    private static HistoryFilter filter(Request request) {
+        Optional<String> table = request.query("table");
+        Optional<String> key = request.query("key");
+        if (table.filter(name -> !name.contains(".")).isPresent()) {
+            throw new ProblemException(Problem.badRequest("table: " + table.get() + " (expected: database.table)"));
+        }
+        if (key.isPresent() && table.isEmpty()) {
+            throw new ProblemException(Problem.badRequest("the parameter key requires the parameter table"));
+        }
+        if (key.isPresent() && !maySeeRows(request, table.get())) {
+            throw new ProblemException(Problem.forbidden("only administrators can see the rows of " + table.get()));
+        }
+        return new HistoryFilter(table, kind(request), request.query("text"), key);
+    }
+
+    private static boolean maySeeRows(Request request, String table) {
+        return request.caller().scope() == Scope.ADMIN || !Reversal.isOfSystem(table);
+    }
+
+    private Response list(Request request) throws InterruptedException, IOException {
+        TransactionHistory known = history();
+        HistoryFilter filter = filter(request);
+        Period period = period(request);
+        long before = request.query("before").map(HistoryEndpoints::seq).orElse(Long.MAX_VALUE);
+        if (request.query("to").isPresent()) {
+            before = Math.min(before, known.firstSince(period.to().toEpochMilli()));
+        }
+        Set<String> missing = new TreeSet<>();
+        TransactionHistory.Selection selection = request.query("account")
+                .map(account -> origins.madeBy(account.replaceFirst("@(%|[\\d.]+)$", ""), missing))
+                .orElse(seq -> seq);
+        HistoryPage page = known.newest(
+                filter, selection, before, period.from().toEpochMilli(), request.query("limit", 50, 1, 1000));
+        List<TransactionView> items = views(page.transactions(), filter, missing);
+        long next = items.size() < page.transactions().size()
+                ? page.transactions().get(items.size() - 1).seq()
+                : page.before();
+        return Response.json(new Page(
+                items,
+                next == 0 ? null : String.valueOf(next),
+                page.complete(),
+                String.valueOf(known.first()),
+                missing));
+    }
+
+    /** With the changes of the row that {@code filter} names, if any. They end early where those are large. */
+    private List<TransactionView> views(
+            List<TransactionOverview> transactions, HistoryFilter filter, Set<String> missing)
+            throws InterruptedException, IOException {
+        Map<Long, OriginView> made = origins.find(
+                transactions.stream().map(TransactionOverview::seq).collect(Collectors.toSet()), false, missing);
+        List<TransactionView> views = new ArrayList<>();
+        long bytes = 0;
+        for (TransactionOverview transaction : transactions) {
+            List<ChangeView> shown = null;
+            if (filter.key().isPresent()) {
+                List<RowChange> changes = RowSearch.changes(
+                        find(history(), transaction.seq()),
+                        filter.table().orElseThrow(),
+                        filter.key().get(),
+                        ROW_BYTES);
+                bytes += changes.stream().mapToLong(RowChange::heapBytes).sum();
+                shown = changes.stream().map(ChangeView::of).toList();
+            }
+            views.add(TransactionView.of(transaction, made.get(transaction.seq()), shown));
+            if (bytes > PAGE_BYTES) {
+                break;
+            }
+        }
+        return views;
+    }
+
+    private Response chart(Request request) throws InterruptedException {
+        Period period = period(request);
+        long from = period.from().toEpochMilli();
+        long to = period.to().toEpochMilli();
+        return Response.json(new Chart(
+                period.from().toString(),
+                (to - from) / 1000.0 / BUCKETS,
+                history().chart(from, to, BUCKETS, request.query("table"))));
+    }
+
+    private Response one(Request request) throws InterruptedException, IOException {
+        TransactionRecord transaction = find(history(), seq(request.path("seq")));
+        int offset = request.query("offset", 0, 0, Integer.MAX_VALUE);
+        int limit = request.query("limit", 200, 0, 10_000);
+        try {
+            TransactionOverview overview = TransactionDecoder.overview(transaction, 64 << 20);
+            boolean statements = request.caller().scope() == Scope.ADMIN
+                    || (overview.complete()
+                            && overview.tables().stream().allMatch(table -> maySeeRows(request, table.name())));
+            return Response.json(TransactionView.of(
+                    overview,
+                    origins.find(Set.of(overview.seq()), statements, new TreeSet<>())
+                            .get(overview.seq()),
+                    TransactionDecoder.changes(transaction, offset, limit, PAGE_BYTES).stream()
+                            .filter(change -> maySeeRows(request, change.table().name()))
+                            .map(ChangeView::of)
+                            .toList()));
+        } catch (MalformedPacketException e) {
+            throw new ProblemException(new Problem(
+                    501,
+                    "unknown-events",
+                    "Transaction " + transaction.seq() + " cannot be shown",
+                    "this version cannot decode the transaction's binlog events: " + e.getMessage()));
+        }
+    }
+
+    private Response revert(Request request) throws InterruptedException {
+        TransactionRecord transaction = find(history(), seq(request.path("seq")));
+        String asked = request.json().path("onConflict").asText("refuse");
+        OnConflict onConflict = OnConflict.of(asked)
+                .orElseThrow(() -> new ProblemException(
+                        Problem.badRequest("onConflict: " + asked + " (expected: refuse, keep or overwrite)")));
+        try (SqlSession catalog = connections.open(CLUSTER, UNDOING);
+                SqlSession session = connections.openForReplay(request.caller(), UNDOING)) {
+            Reversal reversal = new Reversal(
+                    session, catalog.connection(), transaction, history().formatOf(transaction), onConflict);
+            return Response.json(request.dryRun() ? reversal.preview() : reversal.execute());
+        } catch (SQLException e) {
+            throw SqlProblems.of(e);
+        }
+    }
+
+    static TransactionRecord find(TransactionHistory history, long seq) throws InterruptedException {
+        return history.find(seq)
+                .orElseThrow(() -> new ProblemException(new Problem(
+                        404,
+                        "no-such-transaction",
+                        "Transaction " + seq + " does not exist",
+                        "the history contains transactions " + history.first() + " to " + history.last())));
+    }
+
+    static long seq(String text) {
+        try {
+            long seq = Long.parseLong(text);
+            if (seq > 0) {
+                return seq;
+            }
+        } catch (NumberFormatException e) {
+            // told below
+        }
+        throw new ProblemException(Problem.badRequest("sequence number: " + text + " (expected: a positive integer)"));
+    }
+
+    private static Optional<HistoryFilter.Kind> kind(Request request) {
+        return request.query("kind").map(text -> {
+            try {
+                return HistoryFilter.Kind.valueOf(text.toUpperCase(Locale.ROOT));
+            } catch (IllegalArgumentException e) {
+                throw new ProblemException(
+                        Problem.badRequest("kind: " + text + " (expected: insert, update, delete or schema)"));
+            }
+        });
+    }
+
+    /** {@code from} and {@code to}, or {@code range} before {@code to}. */
+    private Period period(Request request) {
+        Instant to = request.query("to").map(HistoryEndpoints::time).orElseGet(clock::instant);
+        Instant from = request.query("from").map(HistoryEndpoints::time).orElseGet(() -> request.query("range")
+                .map(text -> to.minus(range(text)))
+                .orElse(Instant.EPOCH));
+        if (!from.isBefore(to)) {
+            throw new ProblemException(Problem.badRequest("from: " + from + " (expected: before " + to + ")"));
+        }
+        return new Period(from, to);
+    }
+
+    private static Instant time(String text) {
+        try {
+            Instant time = Instant.parse(text);
+            if (time.isBefore(Instant.EPOCH) || time.isAfter(LATEST)) {
+                throw new ProblemException(
+                        Problem.badRequest("time: " + text + " (expected: a year from 1970 to 9999)"));
+            }
+            return time;
+        } catch (java.time.format.DateTimeParseException e) {
+            throw new ProblemException(Problem.badRequest(text + " (expected: a time such as 2026-12-01T10:00:00Z)"));
+        }
+    }
+
+    private static Duration range(String text) {
+        String unit = text.isEmpty() ? "" : text.substring(text.length() - 1);
+        try {
+            long number = Long.parseLong(text.substring(0, Math.max(0, text.length() - 1)));
+            if (number > 0 && number < 100_000) {
+                return switch (unit) {
+                    case "s" -> Duration.ofSeconds(number);
+                    case "m" -> Duration.ofMinutes(number);
+                    case "h" -> Duration.ofHours(number);
+                    case "d" -> Duration.ofDays(number);
+                    default -> throw new NumberFormatException(unit);
+                };
+            }
+        } catch (NumberFormatException e) {
+            // told below
+        }
+        throw new ProblemException(
+                Problem.badRequest("range: " + text + " (expected: a duration such as 15m, 6h or 7d)"));
+    }
+}

@@ -1,0 +1,52 @@
+package io.shareddb.api.v1.history;
+
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.remote.Futures;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Place;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.engine.mysql.outcome.CommitOutcome;
+import io.shareddb.engine.mysql.outcome.CommitOutcomes;
+import io.shareddb.engine.mysql.outcome.TransactionToken;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Whether a commit happened. Thread-safe. */
+public final class OutcomeEndpoints implements EndpointGroup {
+    private final Supplier<Optional<CommitOutcomes>> outcomes;
+
+    /** The answer to {@code GET /v1/outcomes/TOKEN}. */
+    record OutcomeView(String outcome, @Nullable String seq, String reason) {}
+
+    /** There are no {@code outcomes} before the node is a member. */
+    public OutcomeEndpoints(Supplier<Optional<CommitOutcomes>> outcomes) {
+        this.outcomes = outcomes;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(Endpoint.of("GET", "/v1/outcomes/{token}", Scope.READ, this::outcome)
+                .at(Place.LEADER));
+    }
+
+    @Override
+    public String document() {
+        return "outcomes";
+    }
+
+    private Response outcome(Request request) {
+        TransactionToken token = TransactionToken.parse(request.path("token"))
+                .orElseThrow(() -> new ProblemException(
+                        Problem.badRequest("invalid commit token (expected: a value of @@shareddb_transaction)")));
+        CommitOutcome outcome = Futures.await(
+                outcomes.get().orElseThrow(HistoryEndpoints::noMember).resolve(token));
+        return Response.json(new OutcomeView(
+                outcome.state().label(), outcome.seq() == 0 ? null : String.valueOf(outcome.seq()), outcome.reason()));
+    }
+}

@@ -1,0 +1,111 @@
+package io.shareddb.api.v1.security;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.audit.AuditChain;
+import io.shareddb.api.admin.audit.AuditLog;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Shows the audit log and proves that it is whole. Thread-safe. */
+public final class AuditEndpoints implements EndpointGroup {
+    private static final int USUAL_ENTRIES = 200;
+    private static final int MAX_ENTRIES = 1000;
+
+    private final AuditLog audit;
+    private volatile @Nullable Verified last;
+
+    private record Verified(AuditChain.Result result, Instant at) {}
+
+    /**
+     * How the log was when this node looked at all of it.
+     *
+     * @param entries in the log now
+     */
+    record Chain(long entries, boolean intact, String verifiedAt) {}
+
+    /** The newest entries first. */
+    record Page(Chain chain, List<JsonNode> items) {}
+
+    public AuditEndpoints(AuditLog audit) {
+        this.audit = audit;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of("GET", "/v1/audit", Scope.OPERATE, this::page),
+                Endpoint.of(
+                        "GET",
+                        "/v1/audit/export",
+                        Scope.OPERATE,
+                        request -> new Response.Streamed("text/plain; charset=utf-8", Map.of(), this::export)),
+                Endpoint.of("POST", "/v1/audit/verify", Scope.OPERATE, request -> verify()));
+    }
+
+    @Override
+    public String document() {
+        return "audit";
+    }
+
+    private Response page(Request request) {
+        int limit = request.query("limit", USUAL_ENTRIES, 1, MAX_ENTRIES);
+        int before = request.query("before", Integer.MAX_VALUE, 1, Integer.MAX_VALUE);
+        Verified verified = last;
+        if (verified == null) {
+            verified = look();
+        }
+        Chain chain = new Chain(
+                audit.size(), verified.result().problem() == null, verified.at().toString());
+        return Response.json(new Page(
+                chain,
+                audit.page(before, limit).stream().map(AuditLog.Line::json).toList()));
+    }
+
+    private Verified look() {
+        Verified verified = new Verified(audit.verify(), Instant.now().truncatedTo(ChronoUnit.MILLIS));
+        last = verified;
+        return verified;
+    }
+
+    private Response verify() {
+        Verified now = look();
+        String problem = now.result().problem();
+        if (problem != null) {
+            throw new ProblemException(new Problem(
+                    409,
+                    "audit-altered",
+                    "The audit log was tampered with",
+                    problem + "; the " + now.result().entries() + " preceding entries are intact",
+                    "compare the audit log with an export and with the nodes' log files, which also"
+                            + " contain every entry"));
+        }
+        return Response.json(Map.of(
+                "entries", now.result().entries(),
+                "intact", true,
+                "hash", now.result().hash(),
+                "verifiedAt", now.at().toString()));
+    }
+
+    private void export(OutputStream out) throws IOException {
+        long written = 0;
+        for (List<AuditLog.Line> lines = audit.next(0); !lines.isEmpty(); lines = audit.next(written)) {
+            for (AuditLog.Line line : lines) {
+                out.write((line.hash() + " " + line.entry() + "\n").getBytes(StandardCharsets.UTF_8));
+                written = Math.max(written + 1, line.json().path("number").asLong());
+            }
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.shareddb.api.v1.security;
+
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.access.BrowserSession;
+import io.shareddb.api.admin.access.BrowserSessions;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.http.JsonResponses;
+import io.shareddb.api.http.auth.AccessControl;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.log.NodeId;
+import io.shareddb.log.io.FailureText;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.handlers.CookieImpl;
+import io.undertow.util.Headers;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Login, logout, and who one is. Thread-safe. */
+public final class LoginEndpoints implements EndpointGroup {
+    private static final Logger log = LoggerFactory.getLogger(LoginEndpoints.class);
+    private static final String PATH = "/v1/login";
+    private static final String COOKIE = "cookie";
+
+    private final AccessControl access;
+    private final NodeRequests nodes;
+
+    /**
+     * Who somebody is.
+     *
+     * @param user database account, name of a token, or {@code local}
+     * @param scope {@code read}, {@code write}, {@code operate} or {@code admin}
+     */
+    record Identity(String user, String scope) {
+        Identity(String user, Scope scope) {
+            this(user, scope.label());
+        }
+    }
+
+    public LoginEndpoints(AccessControl access, NodeRequests nodes) {
+        this.access = access;
+        this.nodes = nodes;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of(
+                        "GET",
+                        PATH,
+                        Scope.READ,
+                        request -> Response.json(new Identity(
+                                request.caller().name(), request.caller().scope()))),
+                Endpoint.of("POST", PATH, Scope.NONE, this::login),
+                Endpoint.of("DELETE", PATH, Scope.NONE, this::logout));
+    }
+
+    @Override
+    public String document() {
+        return "login";
+    }
+
+    private Response login(Request request) throws UnknownHostException {
+        Caller.Login login = request.body(Caller.Login.class);
+        if (login.user() == null || login.password() == null) {
+            throw new ProblemException(Problem.badRequest("the request body must contain user and password"));
+        }
+        InetAddress client = InetAddress.getByName(request.caller().address());
+        Scope scope = access.logins().checkNow(login, client);
+        BrowserSession session = access.sessions().begin(login, scope);
+        return new Response.Detached(exchange -> {
+            int seconds = (int) BrowserSessions.LIFE.toSeconds();
+            setCookie(exchange, AccessControl.SESSION_COOKIE, access.sessions().cookie(session), true, seconds);
+            setCookie(exchange, AccessControl.CSRF_COOKIE, session.csrfToken(), false, seconds);
+            JsonResponses.sendJson(exchange, 200, new Identity(login.user(), scope));
+        });
+    }
+
+    private static void setCookie(
+            HttpServerExchange exchange, String name, String value, boolean forServer, int seconds) {
+        exchange.setResponseCookie(new CookieImpl(name, value)
+                .setPath("/")
+                .setHttpOnly(forServer)
+                .setSecure(overHttps(exchange))
+                .setSameSiteMode("Strict")
+                .setMaxAge(seconds));
+    }
+
+    /** Also true behind a proxy that terminates TLS. A forged header only restricts the sender's own cookie. */
+    private static boolean overHttps(HttpServerExchange exchange) {
+        return exchange.isSecure()
+                || "https".equalsIgnoreCase(exchange.getRequestHeaders().getFirst(Headers.X_FORWARDED_PROTO));
+    }
+
+    /** Here and on the other nodes that answer. */
+    private Response logout(Request request) {
+        Optional<String> told = request.query(COOKIE);
+        if (told.isPresent()) {
+            access.sessions().open(told.get()).ifPresent(access.sessions()::end);
+            return Response.nothing();
+        }
+        return new Response.Detached(exchange -> {
+            access.session(exchange).ifPresent(session -> {
+                access.sessions().end(session);
+                nodes.others().forEach(node -> tell(node, session, request.caller()));
+            });
+            setCookie(exchange, AccessControl.SESSION_COOKIE, "", true, 0);
+            setCookie(exchange, AccessControl.CSRF_COOKIE, "", false, 0);
+            exchange.getResponseHeaders().put(Headers.CACHE_CONTROL, "no-store");
+            exchange.setStatusCode(204).endExchange();
+        });
+    }
+
+    private void tell(NodeId node, BrowserSession session, Caller caller) {
+        Map<String, String> which = Map.of(COOKIE, access.sessions().cookie(session));
+        nodes.send(node, new ForwardedRequest("DELETE", PATH, which, caller, new byte[0]))
+                .whenComplete((answer, failure) -> {
+                    if (failure != null) {
+                        log.info("cannot notify {} of the logout of {}: {}", node, session, FailureText.of(failure));
+                    }
+                });
+    }
+}

@@ -1,0 +1,114 @@
+package io.shareddb.api.v1.security;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.secret.SecretStore;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** Secrets for applications. Thread-safe. */
+public final class SecretEndpoints implements EndpointGroup {
+    private static final String ONE = "/v1/secrets/{name}";
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._/-]{0,199}");
+    private static final int MAX_CHARACTERS = 64 << 10;
+
+    private final SecretStore secrets;
+    private final Predicate<String> trusted;
+
+    /**
+     * Of {@code secrets}.
+     *
+     * @param trusted addresses whose clients read secrets without a login
+     */
+    public SecretEndpoints(SecretStore secrets, Predicate<String> trusted) {
+        this.secrets = secrets;
+        this.trusted = trusted;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of(
+                        "GET", "/v1/secrets", Scope.ADMIN, request -> Response.json(Map.of("items", secrets.list()))),
+                Endpoint.of("GET", ONE, Scope.NONE, this::read),
+                Endpoint.of("PUT", ONE, Scope.ADMIN, this::write),
+                Endpoint.of("DELETE", ONE, Scope.ADMIN, this::delete));
+    }
+
+    @Override
+    public String document() {
+        return "secrets";
+    }
+
+    private static String name(Request request) {
+        String name = request.path("name");
+        if (!NAME.matcher(name).matches()) {
+            throw new ProblemException(Problem.badRequest(
+                    "name: " + name + " (expected: 1 to 200 letters, digits, '.', '_', '/' and '-')"));
+        }
+        return name;
+    }
+
+    private Response read(Request request) {
+        Caller caller = request.caller();
+        boolean byAddress = caller.scope() == Scope.NONE && trusted.test(caller.address());
+        if (!byAddress && !caller.scope().includes(Scope.SECRETS)) {
+            throw new ProblemException(
+                    caller.scope() == Scope.NONE
+                            ? Problem.unauthorized(
+                                    "reading secrets requires an administrator or an API token with the scope secrets")
+                            : Problem.forbidden(caller.name()
+                                    + " is not allowed to read secrets (needed: an API token with the scope"
+                                    + " secrets, or an administrator)"));
+        }
+        String name = name(request);
+        int version = request.query("version", 0, 1, Integer.MAX_VALUE);
+        return secrets.find(name, version, byAddress ? caller.address() : caller.name())
+                .map(Response::json)
+                .orElseThrow(() -> missing(name));
+    }
+
+    private static ProblemException missing(String name) {
+        return new ProblemException(new Problem(
+                404, "no-such-secret", "The secret does not exist", name + " or the requested version does not exist"));
+    }
+
+    private Response write(Request request) {
+        String name = name(request);
+        JsonNode value = request.json().path("value");
+        if (!value.isTextual() || value.textValue().length() > MAX_CHARACTERS) {
+            throw new ProblemException(
+                    Problem.badRequest("value (expected: a string of at most " + MAX_CHARACTERS + " characters)"));
+        }
+        if (request.dryRun()) {
+            return Response.preview(
+                    "The secret " + name + (exists(name) ? " will get a new version." : " will be created."));
+        }
+        int version = secrets.put(name, value.textValue(), request.caller().name());
+        return Response.json(Map.of("name", name, "version", version));
+    }
+
+    private Response delete(Request request) {
+        String name = name(request);
+        boolean found = request.dryRun() ? exists(name) : secrets.delete(name);
+        if (!found) {
+            throw missing(name);
+        }
+        return request.dryRun()
+                ? Response.preview("All versions of the secret " + name + " will be deleted.")
+                : Response.nothing();
+    }
+
+    private boolean exists(String name) {
+        return secrets.list().stream().anyMatch(secret -> secret.name().equals(name));
+    }
+}

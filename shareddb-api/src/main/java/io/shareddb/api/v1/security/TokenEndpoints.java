@@ -1,0 +1,88 @@
+package io.shareddb.api.v1.security;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.access.ApiToken;
+import io.shareddb.api.admin.access.ApiTokens;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.endpoint.Request;
+import io.shareddb.api.http.endpoint.Response;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Makes, lists and revokes API tokens. Thread-safe. */
+public final class TokenEndpoints implements EndpointGroup {
+    private static final List<Scope> SCOPES =
+            List.of(Scope.SECRETS, Scope.READ, Scope.WRITE, Scope.OPERATE, Scope.ADMIN);
+    private static final int MAX_DAYS = 3650;
+    private static final int MAX_NAME = 100;
+
+    private final ApiTokens tokens;
+
+    public TokenEndpoints(ApiTokens tokens) {
+        this.tokens = tokens;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of("GET", "/v1/tokens", Scope.ADMIN, request -> Response.json(Map.of("items", tokens.list()))),
+                Endpoint.of("POST", "/v1/tokens", Scope.ADMIN, this::add),
+                Endpoint.of("DELETE", "/v1/tokens/{token}", Scope.ADMIN, this::revoke));
+    }
+
+    @Override
+    public String document() {
+        return "tokens";
+    }
+
+    private Response revoke(Request request) {
+        String id = request.path("token");
+        if (request.dryRun()) {
+            return Response.preview("The API token " + tokens.require(id).name() + " will be revoked.");
+        }
+        tokens.revoke(id);
+        return Response.nothing();
+    }
+
+    private Response add(Request request) {
+        JsonNode body = request.json();
+        String name = body.path("name").asText().strip();
+        if (name.isEmpty() || name.length() > MAX_NAME || name.chars().anyMatch(Character::isISOControl)) {
+            throw new ProblemException(
+                    Problem.badRequest("name: " + name + " (expected: 1 to " + MAX_NAME + " characters)"));
+        }
+        String wanted = body.path("scope").asText("read");
+        Scope scope = SCOPES.stream()
+                .filter(known -> known.label().equals(wanted))
+                .findFirst()
+                .orElseThrow(() -> new ProblemException(Problem.badRequest(
+                        "scope: " + wanted + " (expected: secrets, read, write, operate or admin)")));
+        JsonNode days = body.path("days");
+        boolean forever = days.isMissingNode() || days.isNull();
+        if (!forever && (!days.canConvertToInt() || days.asInt() < 1 || days.asInt() > MAX_DAYS)) {
+            throw new ProblemException(
+                    Problem.badRequest("days: " + days.asText() + " (expected: 1 to " + MAX_DAYS + ", or null)"));
+        }
+        if (request.dryRun()) {
+            return Response.preview("The API token " + name + " will be created with the scope " + wanted + ".");
+        }
+        ApiTokens.Created created = tokens.add(
+                name,
+                scope,
+                forever ? null : Duration.ofDays(days.asInt()),
+                request.caller().name());
+        ApiToken about = created.about();
+        return Response.json(
+                201, new NewToken(about.id(), about.name(), about.scope(), about.expiresAt(), created.token()));
+    }
+
+    /** The only time that the token itself is shown. */
+    record NewToken(
+            String id, String name, String scope, @Nullable String expiresAt, String token) {}
+}

@@ -1,0 +1,56 @@
+package io.shareddb.api.admin.backup.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.shareddb.engine.mysql.dump.DumpException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BackupCodecTest {
+    private static final byte[] SQL =
+            "INSERT INTO t VALUES ('private');\n".repeat(10).getBytes(StandardCharsets.UTF_8);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "key"})
+    void aFileIsReadBackUnlessItIsCutOrChanged(String key) throws IOException {
+        byte[] file = write(key);
+        assertThat(read(key, file)).isEqualTo(SQL);
+        for (int at : List.of(file.length / 2, file.length - 1)) {
+            byte[] changed = file.clone();
+            changed[at] ^= 1;
+            assertThatThrownBy(() -> read(key, changed)).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> read(key, Arrays.copyOf(file, at))).isInstanceOf(IOException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "another"})
+    void aWrongKeyIsNoFaultOfTheFile(String key) {
+        assertThatThrownBy(() -> read(key, write("key")))
+                .hasMessageContaining("BACKUP_KEY")
+                .isNotInstanceOf(DumpException.class);
+    }
+
+    private static byte[] write(String key) throws IOException {
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        try (OutputStream out = BackupCodec.compress(new BackupCodec(key).encrypt(file))) {
+            out.write(SQL);
+        }
+        return file.toByteArray();
+    }
+
+    private static byte[] read(String key, byte[] file) throws IOException {
+        try (InputStream in = new BackupCodec(key).decode(new ByteArrayInputStream(file))) {
+            return in.readAllBytes();
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.shareddb.api.admin.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.api.admin.operation.Operation;
+import io.shareddb.cluster.member.Member;
+import io.shareddb.cluster.peer.NodeState;
+import io.shareddb.cluster.peer.NodeStatus;
+import io.shareddb.cluster.peer.PeerStatus;
+import io.shareddb.log.Members;
+import io.shareddb.log.NodeId;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Node2 has just taken over from node1. */
+class EventDetectorTest {
+    private static final Instant NOON = Instant.parse("2026-12-21T12:00:00Z");
+    private static final NodeId A = new NodeId("a");
+    private static final NodeId B = new NodeId("b");
+    private static final NodeId C = new NodeId("c");
+
+    private final Clock clock = Clock.fixed(NOON, ZoneOffset.UTC);
+    private final EventLog log = new EventLog(Optional.empty(), clock, "b");
+    private final EventDetector detector = new EventDetector(log, clock);
+
+    private static NodeStatus status(NodeState state) {
+        return new NodeStatus(state, "", 5, B, state == NodeState.LEADING, true, 12, 12, 0, 42, null, null, null);
+    }
+
+    private record Seen(boolean formerAnswers, NodeStatus former, NodeStatus status) implements ClusterState {
+        Seen(boolean formerAnswers) {
+            this(
+                    formerAnswers,
+                    EventDetectorTest.status(NodeState.FOLLOWING),
+                    EventDetectorTest.status(NodeState.LEADING));
+        }
+
+        @Override
+        public String clusterName() {
+            return "shop";
+        }
+
+        @Override
+        public Optional<String> clusterId() {
+            return Optional.of("c1");
+        }
+
+        @Override
+        public Member member() {
+            return member(B, 2);
+        }
+
+        private static Member member(NodeId id, int number) {
+            return new Member(id, "node" + number, "127.0.0.1", 3306 + number, 7070 + number, 8007 + number);
+        }
+
+        @Override
+        public Optional<Members> log() {
+            return Optional.of(Members.voting(List.of(A, B, C)));
+        }
+
+        @Override
+        public List<PeerStatus> peers() {
+            NodeStatus follows = EventDetectorTest.status(NodeState.FOLLOWING);
+            return List.of(
+                    new PeerStatus(member(A, 1), formerAnswers, former, Duration.ofSeconds(9), "connection refused"),
+                    new PeerStatus(member(C, 3), true, follows, Duration.ZERO, ""));
+        }
+    }
+
+    private ClusterEvent change(ClusterState state, List<Operation> operations) {
+        LeadershipWatch.Change change =
+                new LeadershipWatch.Change(B, A, "", NOON, NOON, new LeadershipNote(5, 12, "takes over"));
+        LeadershipNote note = new LeadershipNote(5, 11, "followed node1");
+        Map<NodeId, LeadershipNote> notes = Map.of(A, note, C, note);
+        ClusterView view = ClusterView.of(state, null, Map.of(), null, "1.0", false);
+        detector.look(view, Optional.of(change), notes, operations, NodeNames.of(state));
+        detector.look(view, Optional.of(change), notes, operations, NodeNames.of(state)); // is not told again
+        List<ClusterEvent> told = log.newest(10, event -> event.kind().equals("leader"));
+        assertThat(told).hasSize(1);
+        return told.get(0);
+    }
+
+    private static Operation operation(String kind, String node) {
+        String at = NOON.minusSeconds(1).toString();
+        return new Operation(
+                "op-1", kind, "", node, "dan", null, null, at, null, "running", "", null, null, false, null, null);
+    }
+
+    @Test
+    void formerLeaderThatDoesNotAnswerIsTheReason() {
+        ClusterEvent event = change(new Seen(false), List.of(operation("drain", "node3")));
+        assertThat(event.text()).isEqualTo("node2 became the leader (node1 is unreachable)");
+        assertThat(event.level()).isEqualTo("error");
+        assertThat(event.votes())
+                .containsExactly(
+                        new ClusterEvent.Vote("node1", "11", "followed node1"),
+                        new ClusterEvent.Vote("node2", "12", "takes over"),
+                        new ClusterEvent.Vote("node3", "11", "followed node1"));
+        assertThat(log.newest(10, one -> one.text().equals("node1 is unreachable")))
+                .hasSize(1);
+    }
+
+    @Test
+    void requestedChangeNamesWhoAskedForIt() {
+        ClusterEvent event = change(new Seen(true), List.of(operation("switchover", "node2")));
+        assertThat(event.text()).isEqualTo("node2 became the leader (switchover from node1)");
+        assertThat(event.detail()).startsWith("Requested by dan.");
+        assertThat(event.level()).isEqualTo("info");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void gracefulStopOfTheFormerLeaderIsNoError(boolean stillAnswers) {
+        NodeStatus stopping =
+                status(NodeState.DRAINING).because(NodeStatus.STOPPING).because(NodeStatus.INITIALIZING);
+        ClusterEvent event = change(new Seen(stillAnswers, stopping, status(NodeState.LEADING)), List.of());
+        assertThat(event.text()).endsWith(stillAnswers ? "(node1 is stopping)" : "(node1 was stopped)");
+        assertThat(event.level()).isEqualTo("info");
+    }
+
+    @Test
+    void clusterWithIncompleteInitialDataIsNotReportedAsHealthy() {
+        Seen state = new Seen(
+                true, status(NodeState.FOLLOWING), status(NodeState.LEADING).because(NodeStatus.INITIALIZING));
+        Health health =
+                ClusterView.of(state, null, Map.of(), null, "1.0", false).health();
+        assertThat(health.level()).isEqualTo("warn");
+        assertThat(health.sentence()).endsWith(NodeStatus.INITIALIZING);
+    }
+}

@@ -1,0 +1,88 @@
+package io.shareddb.api.admin.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EventLogTest {
+    private static final Clock NOON = Clock.fixed(Instant.parse("2026-12-21T12:00:00Z"), ZoneOffset.UTC);
+
+    @TempDir
+    Path directory;
+
+    private EventLog open(String node) {
+        return new EventLog(Optional.of(directory.resolve(node)), NOON, node);
+    }
+
+    private static ClusterEvent happens(EventLog log, String text) {
+        ClusterEvent event = new ClusterEvent(
+                log.nextId(), NOON.instant().toString(), "node", "info", "node1", null, text, "", null);
+        log.add(event);
+        return event;
+    }
+
+    private static List<String> texts(List<ClusterEvent> events) {
+        return events.stream().map(ClusterEvent::text).toList();
+    }
+
+    @Test
+    void eventsSurviveARestartAndAHalfWrittenLine() throws Exception {
+        EventLog log = open("a");
+        happens(log, "first");
+        happens(log, "second");
+        Files.writeString(directory.resolve("a"), "{\"id\": \"17", StandardOpenOption.APPEND);
+        EventLog again = open("a");
+        assertThat(texts(again.newest(10, event -> true))).containsExactly("second", "first");
+    }
+
+    @Test
+    void fileStaysBoundedAndKeepsTheNewest() throws Exception {
+        EventLog log = open("a");
+        for (int i = 0; i < 2500; i++) {
+            happens(log, "event " + i);
+        }
+        assertThat(Files.readAllLines(directory.resolve("a"))).hasSizeLessThanOrEqualTo(2000);
+        assertThat(texts(open("a").newest(2, event -> true))).containsExactly("event 2499", "event 2498");
+    }
+
+    @Test
+    void clientGoesOnAfterTheLastEventThatItGotAtAnyNode() {
+        EventLog here = open("a");
+        EventLog there = open("b");
+        List<String> heard = new ArrayList<>();
+        there.addListener(event -> heard.add(event.text()));
+        ClusterEvent first = happens(here, "first");
+        ClusterEvent second = happens(here, "second");
+        there.add(second);
+        there.add(first); // nodes hear of events in another order
+        there.add(first);
+        assertThat(heard).containsExactly("second", "first");
+        assertThat(texts(here.after(first.id()))).containsExactly("second");
+        assertThat(here.after(second.id())).isEmpty();
+        assertThat(texts(there.after(second.id()))).containsExactly("first");
+        String unknown = NOON.millis() + 5 + "-c";
+        assertThat(texts(here.after(unknown))).containsExactly("first", "second");
+        assertThat(here.after(NOON.millis() + 60_000 + "-c")).isEmpty();
+    }
+
+    @Test
+    void lastVerdictOfTheSelfCheckNeverAgesOut() {
+        EventLog log = open("a");
+        log.add(new ClusterEvent(
+                log.nextId(), NOON.instant().toString(), ClusterEvent.CHECK, "error", null, null, "differ", "", null));
+        for (int i = 0; i < 1100; i++) {
+            happens(log, "event " + i);
+        }
+        assertThat(texts(log.newest(1, ClusterEvent::isCheckVerdict))).containsExactly("differ");
+    }
+}

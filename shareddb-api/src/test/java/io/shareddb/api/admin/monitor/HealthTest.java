@@ -1,0 +1,16 @@
+package io.shareddb.api.admin.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.api.admin.monitor.ClusterView.Quorum;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HealthTest {
+    @Test
+    void nodeWithoutClusterDoesNotCountVoters() {
+        Health health = Health.of(List.of(), null, new Quorum(0, 1, 0, 0), false);
+
+        assertThat(health.advice()).isEqualTo("Writes wait until this node has formed or joined a cluster.");
+    }
+}

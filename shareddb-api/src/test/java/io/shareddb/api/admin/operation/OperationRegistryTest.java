@@ -1,0 +1,31 @@
+package io.shareddb.api.admin.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.testing.ExpectedLog;
+import java.time.Clock;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class OperationRegistryTest {
+
+    @Test
+    @ExpectedLog("operation op-\\w+ failed")
+    void errorInATaskFailsItsOperation() throws Exception {
+        CompletableFuture<Operation> ended = new CompletableFuture<>();
+        try (OperationRegistry registry = new OperationRegistry("node1", Clock.systemUTC())) {
+            registry.addListener(operation -> {
+                if (!operation.running()) {
+                    ended.complete(operation);
+                }
+            });
+            registry.start(
+                    new OperationRegistry.Order("test", "Test", null, "root", Optional.empty(), null), progress -> {
+                        throw new StackOverflowError();
+                    });
+            assertThat(ended.get(20, TimeUnit.SECONDS).state()).isEqualTo(Operation.FAILED);
+        }
+    }
+}

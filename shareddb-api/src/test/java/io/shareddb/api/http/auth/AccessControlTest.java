@@ -1,0 +1,346 @@
+package io.shareddb.api.http.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.access.ApiTokens;
+import io.shareddb.api.admin.access.LocalClient;
+import io.shareddb.api.admin.access.LocalToken;
+import io.shareddb.api.admin.access.Sealer;
+import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.http.HttpServer;
+import io.shareddb.api.http.endpoint.Endpoint;
+import io.shareddb.api.http.endpoint.EndpointHandler;
+import io.shareddb.api.http.endpoint.Response;
+import io.shareddb.api.v1.security.LoginEndpoints;
+import io.shareddb.log.NodeId;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.SQLException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Two nodes of a cluster, whose database knows {@code root} and {@code app}, both with the password {@code right}. */
+class AccessControlTest {
+    private final Sealer sealer = new Sealer(List.of(new byte[32]));
+    private final ClusterTables tables = new ClusterTables((caller, options) -> {
+        throw new SQLException("there is no such database", "42000", 1049);
+    });
+    private final ApiTokens tokens = new ApiTokens(tables, Clock.systemUTC());
+    private final List<String> changes = new CopyOnWriteArrayList<>();
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final List<Node> nodes = new ArrayList<>();
+
+    @TempDir
+    Path directory;
+
+    private volatile boolean databaseAnswers = true;
+    private volatile String password = "right";
+
+    /** Knows the other one. */
+    private final class Node implements NodeRequests, AutoCloseable {
+        private final int number;
+        private final EndpointHandler handler;
+        private final HttpServer server;
+
+        Node(int number) throws Exception {
+            this.number = number;
+            int port = freePort();
+            LocalToken token = LocalToken.make(directory.resolve(number + " token"), port);
+            AccessControl access = new AccessControl(token, tokens, sealer, tables, AccessControlTest.this::check);
+            List<Endpoint> endpoints = new ArrayList<>(new LoginEndpoints(access, this).endpoints());
+            endpoints.add(Endpoint.of(
+                    "GET",
+                    "/v1/look",
+                    Scope.READ,
+                    request -> Response.json(request.caller().name())));
+            endpoints.add(Endpoint.of("POST", "/v1/write", Scope.WRITE, request -> Response.nothing()));
+            endpoints.add(Endpoint.of("POST", "/v1/operate", Scope.OPERATE, request -> Response.nothing()));
+            handler = new EndpointHandler(endpoints, access, this, AccessControlTest.this::answered, exchange -> {
+                throw new ProblemException(Problem.notFound(exchange.getRequestPath()));
+            });
+            server = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), handler);
+        }
+
+        private static int freePort() throws Exception {
+            try (java.net.ServerSocket socket = new java.net.ServerSocket(0)) {
+                return socket.getLocalPort();
+            }
+        }
+
+        @Override
+        public NodeId own() {
+            return new NodeId("n" + number);
+        }
+
+        @Override
+        public Optional<NodeId> leader() {
+            return Optional.of(own());
+        }
+
+        @Override
+        public Optional<NodeId> named(String node) {
+            return Optional.empty();
+        }
+
+        @Override
+        public List<NodeId> others() {
+            return nodes.stream().filter(node -> node != this).map(Node::own).toList();
+        }
+
+        @Override
+        public CompletionStage<ForwardedResponse> send(NodeId to, ForwardedRequest request) {
+            return CompletableFuture.supplyAsync(() -> {
+                try {
+                    return nodes.stream()
+                            .filter(node -> node.own().equals(to))
+                            .findFirst()
+                            .orElseThrow()
+                            .handler
+                            .answer(request);
+                } catch (Exception e) {
+                    throw new IllegalStateException(e);
+                }
+            });
+        }
+
+        URI uri(String path) {
+            return URI.create("http://127.0.0.1:" + server.address().getPort() + path);
+        }
+
+        @Override
+        public void close() {
+            server.close();
+        }
+    }
+
+    private void answered(
+            Caller caller, String client, Endpoint endpoint, String request, byte[] body, @Nullable Problem refusal) {
+        changes.add(caller.name() + " " + request + " " + (refusal == null ? "done" : refusal.code()));
+    }
+
+    private Scope check(Caller.Login login, InetAddress client) {
+        if (!databaseAnswers) {
+            throw new ProblemException(Problem.unavailable("no engine"));
+        }
+        if (!login.password().equals(password)) {
+            throw new ProblemException(Problem.unauthorized("wrong"));
+        }
+        return login.user().equals("root") ? Scope.ADMIN : Scope.WRITE;
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        nodes.add(new Node(1));
+        nodes.add(new Node(2));
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(Node::close);
+    }
+
+    private HttpResponse<String> send(Node node, String method, String path, String body, String... headers)
+            throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(node.uri(path))
+                .method(
+                        method,
+                        body.isEmpty()
+                                ? HttpRequest.BodyPublishers.noBody()
+                                : HttpRequest.BodyPublishers.ofString(body))
+                .header("Content-Type", "application/json");
+        for (int i = 0; i < headers.length; i += 2) {
+            request.header(headers[i], headers[i + 1]);
+        }
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private int status(Node node, String method, String path, String... headers) throws Exception {
+        return send(node, method, path, "", headers).statusCode();
+    }
+
+    private HttpResponse<String> login(String user) throws Exception {
+        return send(nodes.get(0), "POST", "/v1/login", "{\"user\":\"" + user + "\",\"password\":\"" + password + "\"}");
+    }
+
+    private static Map<String, String> cookies(HttpResponse<?> answer) {
+        return answer.headers().allValues("Set-Cookie").stream()
+                .map(cookie -> cookie.split(";", 2)[0].split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+    }
+
+    private static String basic(String user, String password) {
+        return "Basic " + Base64.getEncoder().encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void loginHoldsOnEveryNodeAndIsForTheServerAlone() throws Exception {
+        HttpResponse<String> answer = login("root");
+        assertThat(answer.body()).isEqualTo("{\"user\":\"root\",\"scope\":\"admin\"}");
+        assertThat(answer.headers().allValues("Set-Cookie"))
+                .hasSize(2)
+                .allMatch(cookie -> cookie.contains("SameSite=Strict") && cookie.contains("Path=/"))
+                .filteredOn(cookie -> cookie.contains("HttpOnly"))
+                .singleElement()
+                .asString()
+                .startsWith("shareddb-session=");
+        String session = "shareddb-session=" + cookies(answer).get("shareddb-session");
+        for (Node node : nodes) {
+            assertThat(send(node, "GET", "/v1/look", "", "Cookie", session).body())
+                    .isEqualTo("\"root\"");
+        }
+    }
+
+    @Test
+    void sessionChangesNothingWithoutItsToken() throws Exception {
+        Map<String, String> cookies = cookies(login("root"));
+        String both = "shareddb-session=" + cookies.get("shareddb-session") + "; shareddb-csrf=x";
+        HttpResponse<String> without = send(nodes.get(1), "POST", "/v1/operate", "", "Cookie", both);
+        assertThat(without.statusCode()).isEqualTo(403);
+        assertThat(without.body()).contains("urn:shareddb:csrf-token");
+        assertThat(status(nodes.get(1), "POST", "/v1/operate", "Cookie", both, "X-CSRF-Token", "x"))
+                .isEqualTo(403);
+        String token = cookies.getOrDefault("shareddb-csrf", "");
+        assertThat(status(nodes.get(1), "POST", "/v1/operate", "Cookie", both, "X-CSRF-Token", token))
+                .isEqualTo(204);
+    }
+
+    @Test
+    void logoutEndsTheSessionOnAllNodes() throws Exception {
+        String session = "shareddb-session=" + cookies(login("root")).get("shareddb-session");
+        HttpResponse<String> gone = send(nodes.get(0), "DELETE", "/v1/login", "", "Cookie", session);
+        assertThat(gone.statusCode()).isEqualTo(204);
+        assertThat(cookies(gone)).containsEntry("shareddb-session", "");
+        assertThat(status(nodes.get(0), "GET", "/v1/look", "Cookie", session)).isEqualTo(401);
+        long deadline = System.nanoTime() + 5_000_000_000L;
+        while (status(nodes.get(1), "GET", "/v1/look", "Cookie", session) != 401) {
+            assertThat(System.nanoTime()).as("the other node hears of it").isLessThan(deadline);
+        }
+    }
+
+    @Test
+    void sessionOutlivesADatabaseThatDoesNotAnswerButNobodyLogsInThen() throws Exception {
+        String session = "shareddb-session=" + cookies(login("root")).get("shareddb-session");
+        databaseAnswers = false;
+        assertThat(status(nodes.get(1), "GET", "/v1/look", "Cookie", session)).isEqualTo(200);
+        assertThat(login("root").statusCode()).isEqualTo(503);
+    }
+
+    @Test
+    void sessionEndsWhenThePasswordIsAnotherOne() throws Exception {
+        String session = "shareddb-session=" + cookies(login("root")).get("shareddb-session");
+        password = "changed";
+        assertThat(status(nodes.get(1), "GET", "/v1/look", "Cookie", session)).isEqualTo(401);
+        assertThat(send(
+                                nodes.get(1),
+                                "POST",
+                                "/v1/login",
+                                "{\"user\":\"root\",\"password\":\"changed\"}",
+                                "Cookie",
+                                session)
+                        .statusCode())
+                .isEqualTo(200);
+    }
+
+    /** What comes without a login, or with one that is wrong or made up. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            GET  | /v1/look    | X-Nothing     | 1
+            GET  | /v1/login | X-Nothing     | 1
+            GET  | /v1/look    | Authorization | Basic cm9vdDp3cm9uZw==
+            GET  | /v1/look    | Authorization | Basic cm9vdA==
+            GET  | /v1/look    | Authorization | Basic %
+            GET  | /v1/look    | Authorization | Bearer local-8008-AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA
+            GET  | /v1/look    | Authorization | Bearer
+            GET  | /v1/look    | Authorization | Digest username="root"
+            GET  | /v1/look    | Cookie        | shareddb-session=AAAA
+            GET  | /v1/look    | Cookie        | shareddb-session=%00
+            GET  | /v1/look    | Cookie        | shareddb-session=
+            POST | /v1/operate | X-CSRF-Token  | undefined
+            """)
+    void nothingIsAnsweredWithoutALogin(String method, String path, String header, String value) throws Exception {
+        HttpResponse<String> answer = send(nodes.get(0), method, path, "", header, value);
+        assertThat(answer.statusCode()).isEqualTo(401);
+        assertThat(answer.body()).contains("\"status\":401").doesNotContain("wrong-password");
+    }
+
+    @Test
+    void scopeOfAnAccountIsWhatItMayInTheDatabase() throws Exception {
+        String app = basic("app", "right");
+        assertThat(status(nodes.get(0), "GET", "/v1/look", "Authorization", app))
+                .isEqualTo(200);
+        assertThat(status(nodes.get(0), "POST", "/v1/write", "Authorization", app))
+                .isEqualTo(204);
+        HttpResponse<String> refused = send(nodes.get(0), "POST", "/v1/operate", "", "Authorization", app);
+        assertThat(refused.statusCode()).isEqualTo(403);
+        assertThat(refused.body()).contains("app has the scope write (needed: operate)");
+        assertThat(status(nodes.get(0), "POST", "/v1/operate", "Authorization", basic("root", "right")))
+                .isEqualTo(204);
+    }
+
+    @Test
+    void whoCanReadTheNodesDirectoryNeedsNoPassword() throws Exception {
+        HttpRequest question =
+                HttpRequest.newBuilder(nodes.get(0).uri("/v1/login")).build();
+        assertThat(LocalClient.send(http, question, HttpResponse.BodyHandlers.ofString())
+                        .body())
+                .isEqualTo("{\"user\":\"local\",\"scope\":\"admin\"}");
+        Path file = directory.resolve("1 token");
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        String token = "Bearer " + Files.readString(file).strip();
+        assertThat(status(nodes.get(0), "POST", "/v1/operate", "Authorization", token))
+                .isEqualTo(204);
+        assertThat(status(nodes.get(1), "POST", "/v1/operate", "Authorization", token))
+                .as("another node has another one")
+                .isEqualTo(401);
+    }
+
+    @Test
+    void tokenOfANodeIsShownToThatNodeAlone() throws Exception {
+        try (HttpServer thief =
+                HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), exchange -> {
+                    assertThat(exchange.getRequestHeaders().contains("Authorization"))
+                            .isFalse();
+                    exchange.getResponseHeaders()
+                            .put(
+                                    new io.undertow.util.HttpString("WWW-Authenticate"),
+                                    "Shareddb-Local file=\""
+                                            + directory.resolve("1 token").toUri() + "\"");
+                    exchange.setStatusCode(401);
+                })) {
+            URI uri = URI.create("http://127.0.0.1:" + thief.address().getPort() + "/v1/cluster");
+            assertThat(LocalClient.send(http, HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+                            .statusCode())
+                    .isEqualTo(401);
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package io.shareddb.api.http.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.api.admin.Caller;
+import io.shareddb.api.admin.Scope;
+import io.shareddb.api.admin.remote.ForwardedRequest;
+import io.shareddb.api.admin.remote.ForwardedResponse;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.http.HttpServer;
+import io.shareddb.log.NodeId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What clients send that want to keep the server busy, or to deceive it. */
+class EndpointHandlerTest {
+    private static final Duration LIMIT = Duration.ofMillis(300);
+
+    private HttpServer server;
+
+    @BeforeEach
+    void start() {
+        start(LIMIT);
+    }
+
+    private void start(Duration bodyTime) {
+        Endpoint count = Endpoint.of(
+                "POST",
+                "/v1/count",
+                Scope.NONE,
+                request -> Response.json(request.body().readAllBytes().length));
+        EndpointHandler handler = new EndpointHandler(
+                List.of(count),
+                exchange -> new Caller("", Scope.NONE, "127.0.0.1", null),
+                new Alone(),
+                (caller, client, endpoint, request, body, refusal) -> {},
+                exchange -> exchange.setStatusCode(404),
+                bodyTime);
+        server = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), handler);
+    }
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    private Socket send(String head, int bytes) throws IOException {
+        Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), server.address().getPort());
+        socket.setSoTimeout(10_000);
+        OutputStream out = socket.getOutputStream();
+        out.write(("POST /v1/count HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n" + head + "\r\n")
+                .getBytes(StandardCharsets.ISO_8859_1));
+        out.write(new byte[bytes]);
+        return socket;
+    }
+
+    private static String firstLine(Socket socket) throws IOException {
+        InputStream in = socket.getInputStream();
+        StringBuilder line = new StringBuilder();
+        for (int next = in.read(); next >= ' '; next = in.read()) {
+            line.append((char) next);
+        }
+        return line.toString();
+    }
+
+    @Test
+    void bodyThatDoesNotArriveInTimeEndsTheConnection() throws Exception {
+        try (Socket slow = send("Content-Length: 1000\r\n", 10)) {
+            long began = System.nanoTime();
+            assertThat(firstLine(slow)).isEmpty();
+            assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThan(LIMIT.dividedBy(2));
+        }
+        try (Socket quick = send("Content-Length: 10\r\n", 10)) {
+            assertThat(firstLine(quick)).isEqualTo("HTTP/1.1 200 OK");
+        }
+    }
+
+    @Test
+    void bodyOfMoreThanAMegabyteIsRefusedBeforeItArrives() throws Exception {
+        try (Socket large = send("Content-Length: 2000000\r\n", 10)) {
+            assertThat(firstLine(large)).startsWith("HTTP/1.1 413");
+        }
+    }
+
+    @Test
+    void headerCannotBeSmuggledInAnother() throws Exception {
+        try (Socket smuggler = send("Content-Length: 5\r\nTransfer-Encoding: chunked\r\n", 5)) {
+            assertThat(firstLine(smuggler)).doesNotContain(" 200 ");
+        }
+    }
+
+    @Test
+    void slowBodiesOccupyNoThreads() throws Exception {
+        server.close();
+        start(Duration.ofMinutes(1));
+        List<Socket> slow = new ArrayList<>();
+        try {
+            for (int i = 0; i < 50; i++) {
+                slow.add(send("Content-Length: 1000\r\n", 10));
+            }
+            try (Socket quick = send("Content-Length: 10\r\n", 10)) {
+                assertThat(firstLine(quick)).isEqualTo("HTTP/1.1 200 OK");
+            }
+        } finally {
+            for (Socket socket : slow) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void bodiesThatNeverArriveGiveTheirMemoryBack() throws Exception {
+        for (int i = 0; i < 10; i++) {
+            try (Socket slow = send("Content-Length: 1000000\r\n", 10)) {
+                assertThat(firstLine(slow)).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void largeHeadersAreRefused() throws Exception {
+        try (Socket large = send("X-Padding: " + "x".repeat(17_000) + "\r\n", 0)) {
+            assertThat(firstLine(large)).startsWith("HTTP/1.1 4");
+        }
+    }
+
+    private record Alone() implements NodeRequests {
+        @Override
+        public NodeId own() {
+            return new NodeId("a");
+        }
+
+        @Override
+        public Optional<NodeId> leader() {
+            return Optional.of(own());
+        }
+
+        @Override
+        public Optional<NodeId> named(String node) {
+            return Optional.empty();
+        }
+
+        @Override
+        public List<NodeId> others() {
+            return List.of();
+        }
+
+        @Override
+        public CompletionStage<ForwardedResponse> send(NodeId node, ForwardedRequest request) {
+            return CompletableFuture.failedFuture(new IllegalStateException("alone"));
+        }
+    }
+}

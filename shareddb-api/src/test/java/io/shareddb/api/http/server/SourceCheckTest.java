@@ -1,0 +1,88 @@
+package io.shareddb.api.http.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.shareddb.api.http.CrossSiteCheck;
+import io.shareddb.api.http.HttpServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SourceCheckTest {
+    @ParameterizedTest
+    @CsvSource({
+        "127.0.0.1, /v1/cluster, 200",
+        "127.0.0.2, /v1/cluster, 200",
+        "::1, /v1/cluster, 200",
+        "192.0.2.1, /v1/cluster, 403",
+        "192.0.2.1, /, 403",
+        "192.0.2.1, /readyz/more, 403",
+        "192.0.2.1, /readyz/, 403",
+        "2001:db8::1, /v1/cluster, 403",
+        "192.0.2.1, /readyz, 200",
+        "192.0.2.1, /readyz?verbose, 200",
+        "127.0.0.1, /readyz, 200",
+    })
+    void whatIsNotOpenAnswersThisMachineAlone(String client, String path, int status) throws Exception {
+        InetSocketAddress source = new InetSocketAddress(client, 4711);
+        SourceCheck guard = new SourceCheck(
+                exchange -> exchange.endExchange(),
+                Set.of("/readyz"),
+                other -> false,
+                true,
+                new CrossSiteCheck(() -> "db1"));
+        InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (HttpServer server =
+                HttpServer.start(bind, exchange -> guard.handleRequest(exchange.setSourceAddress(source)))) {
+            URI uri = URI.create("http://127.0.0.1:" + server.address().getPort() + path);
+            HttpResponse<String> answer = HttpClient.newHttpClient()
+                    .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+
+            assertThat(answer.statusCode()).isEqualTo(status);
+            if (status == 403) {
+                assertThat(answer.body()).contains("urn:shareddb:forbidden", "ALLOWED_CLIENTS");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "text/html,*/* | 192.0.2.1 | 307 | ''",
+                "application/json | 192.0.2.1 | 403 | ADMIN_TLS=off",
+                "text/html,*/* | 192.0.2.2 | 403 | <h1>"
+            })
+    void otherMachinesAreToldToUseTls(String accept, String client, int status, String text) throws Exception {
+        InetSocketAddress source = new InetSocketAddress(client, 4711);
+        SourceCheck guard = new SourceCheck(
+                exchange -> exchange.endExchange(),
+                Set.of(),
+                other -> other.getHostAddress().equals("192.0.2.1"),
+                true,
+                new CrossSiteCheck(() -> "db1"));
+        InetSocketAddress bind = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (HttpServer server =
+                HttpServer.start(bind, exchange -> guard.handleRequest(exchange.setSourceAddress(source)))) {
+            String place = "://127.0.0.1:" + server.address().getPort() + "/v1/cluster?a=b";
+            HttpResponse<String> answer = HttpClient.newHttpClient()
+                    .send(
+                            HttpRequest.newBuilder(URI.create("http" + place))
+                                    .header("Accept", accept)
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString());
+
+            assertThat(answer.statusCode()).isEqualTo(status);
+            assertThat(answer.body()).contains(text);
+            assertThat(answer.headers().firstValue("Location"))
+                    .isEqualTo(Optional.of("https" + place).filter(url -> status == 307));
+        }
+    }
+}
