@@ -5,7 +5,8 @@ import io.shareddb.api.admin.access.ApiTokens;
 import io.shareddb.api.admin.access.LocalToken;
 import io.shareddb.api.admin.audit.AuditLog;
 import io.shareddb.api.admin.audit.AuditWriter;
-import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.admin.metadata.MetadataStore;
+import io.shareddb.api.admin.metadata.mysql.MySqlMetadataStore;
 import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.query.SqlConnections;
 import io.shareddb.api.admin.remote.NodeRequests;
@@ -55,10 +56,11 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
         NodeTrust trust = node.trust();
         ClientAddresses clients = node.clients();
         NodeLayout layout = new NodeLayout(config.dataDirectory());
-        ClusterTables tables = cleanup.add("cluster tables", new ClusterTables(data));
-        ApiTokens tokens = new ApiTokens(tables, Clock.systemUTC());
-        SecretStore secrets = new SecretStore(tables, trust.sealer(Purpose.SECRET_STORE), Clock.systemUTC());
-        AuditLog audit = new AuditLog(tables, trust.sealer(Purpose.AUDIT_LOG));
+        MetadataStore metadata = cleanup.add("cluster tables", new MySqlMetadataStore(data));
+        ApiTokens tokens = new ApiTokens(metadata.tokens(), Clock.systemUTC());
+        SecretStore secrets =
+                new SecretStore(metadata.secrets(), trust.sealer(Purpose.SECRET_STORE), Clock.systemUTC());
+        AuditLog audit = new AuditLog(metadata.audit(), trust.sealer(Purpose.AUDIT_LOG));
         cleanup.add(
                         "secret rotation",
                         new SecretRotation(
@@ -70,7 +72,7 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                 LocalToken.make(layout.apiToken(), config.ports().ui()),
                 tokens,
                 trust.sealer(Purpose.BROWSER_SESSIONS),
-                tables,
+                metadata.logouts(),
                 new EndpointAccounts(data, () -> node.view().history().accountsSeq()));
 
         Predicate<String> readers = address -> config.access().secretsByAddress()
@@ -78,7 +80,8 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                         .filter(clients::allows)
                         .isPresent();
         AuditWriter writer = cleanup.add("audit log", new AuditWriter(audit, config.nodeName(), layout.auditSpool()));
-        IdempotencyKeys keys = new IdempotencyKeys(tables, trust.sealer(Purpose.IDEMPOTENCY_KEYS), Clock.systemUTC());
+        IdempotencyKeys keys = new IdempotencyKeys(
+                metadata.idempotencyKeys(), trust.sealer(Purpose.IDEMPOTENCY_KEYS), Clock.systemUTC());
         return new ApiAccess(
                 new ManagementAccess(
                         control,

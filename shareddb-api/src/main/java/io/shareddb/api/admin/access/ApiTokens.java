@@ -3,17 +3,12 @@ package io.shareddb.api.admin.access;
 import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.Scope;
-import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.admin.metadata.TokenRecords;
+import io.shareddb.api.admin.metadata.TokenRecords.Token;
 import io.shareddb.protocol.auth.Digests;
 import java.security.SecureRandom;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Types;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -39,27 +34,23 @@ public final class ApiTokens {
     private static final long STUCK_MILLIS = 500;
     private static final int MAX_KNOWN = 1000;
 
-    private final ClusterTables tables;
+    private final TokenRecords records;
     private final Clock clock;
     private final Map<String, Known> known = new ConcurrentHashMap<>(); // by hash
     private final Map<String, Long> refreshing = new ConcurrentHashMap<>(); // since when, by hash
 
-    private record Row(ApiToken token, long expiresMillis, long usedMillis) {}
-
-    private record Known(Row row, long sinceMillis) {}
+    private record Known(Token row, long sinceMillis) {}
 
     /** A new token, which nobody can show again. */
     public record Created(ApiToken about, String token) {}
 
-    public ApiTokens(ClusterTables tables, Clock clock) {
-        this.tables = tables;
+    public ApiTokens(TokenRecords records, Clock clock) {
+        this.records = records;
         this.clock = clock;
     }
 
     public List<ApiToken> list() {
-        return tables.read(List.<Row>of(), connection -> rows(connection, "ORDER BY created_millis DESC", "")).stream()
-                .map(Row::token)
-                .toList();
+        return records.list().stream().map(ApiTokens::describe).toList();
     }
 
     /** The token that somebody shows, if it is one and has not expired. */
@@ -78,7 +69,7 @@ public final class ApiTokens {
         return Optional.ofNullable(before)
                 .map(Known::row)
                 .filter(row -> row.expiresMillis() == 0 || row.expiresMillis() > now)
-                .map(Row::token);
+                .map(ApiTokens::describe);
     }
 
     /** While the database keeps one request waiting, the others go on with what is known. */
@@ -95,9 +86,9 @@ public final class ApiTokens {
     }
 
     private @Nullable Known ask(String hash, @Nullable Known before, long now) {
-        List<Row> found;
+        Optional<Token> found;
         try {
-            found = tables.read(List.of(), connection -> rows(connection, "WHERE hash = ?", hash));
+            found = records.find(hash);
         } catch (ProblemException e) { // what was true a while ago
             if (before != null && now - before.sinceMillis() < USABLE_MILLIS) {
                 return before;
@@ -111,17 +102,12 @@ public final class ApiTokens {
         if (known.size() >= MAX_KNOWN) {
             known.clear();
         }
-        Known next = new Known(found.get(0), now);
+        Known next = new Known(found.get(), now);
         known.put(hash, next);
         if (now - next.row().usedMillis() > NOTE_USE_MILLIS) {
-            noteUse(hash, now);
+            records.recordUse(hash, now);
         }
         return next;
-    }
-
-    private void noteUse(String hash, long now) {
-        tables.note(connection -> ClusterTables.update(
-                connection, "UPDATE shareddb.tokens SET used_millis = " + now + " WHERE hash = ?", hash));
     }
 
     /** @param life null: until it is revoked */
@@ -133,35 +119,15 @@ public final class ApiTokens {
         String id = "t-" + hash.substring(0, 8);
         long now = clock.millis();
         long expires = life == null ? 0 : now + life.toMillis();
-        String granted = scope.label();
-        tables.write(connection -> {
-            try (PreparedStatement insert = connection.prepareStatement(
-                    "INSERT INTO shareddb.tokens"
-                            + " (id, name, scope, hash, created_by, created_millis, expires_millis) VALUES (?, ?, ?, ?, ?, ?, ?)")) {
-                insert.setString(1, id);
-                insert.setString(2, name);
-                insert.setString(3, granted);
-                insert.setString(4, hash);
-                insert.setString(5, by);
-                insert.setLong(6, now);
-                if (expires == 0) {
-                    insert.setNull(7, Types.BIGINT);
-                } else {
-                    insert.setLong(7, expires);
-                }
-                return insert.executeUpdate();
-            }
-        });
-        return new Created(
-                new ApiToken(id, name, granted, by, String.valueOf(ApiToken.time(now)), ApiToken.time(expires), null),
-                text);
+        Token token = new Token(id, name, scope.label(), by, now, expires, 0);
+        records.add(hash, token);
+        return new Created(describe(token), text);
     }
 
     public void revoke(String id) {
-        int count = tables.write(
-                connection -> ClusterTables.update(connection, "DELETE FROM shareddb.tokens WHERE id = ?", id));
+        boolean deleted = records.delete(id);
         known.clear();
-        if (count == 0) {
+        if (!deleted) {
             throw missing(id);
         }
     }
@@ -182,30 +148,15 @@ public final class ApiTokens {
                 "the API token may already have been revoked"));
     }
 
-    private static List<Row> rows(Connection connection, String condition, String parameter) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement("SELECT id, name, scope, created_by, created_millis,"
-                + " expires_millis, used_millis FROM shareddb.tokens " + condition)) {
-            if (!parameter.isEmpty()) {
-                query.setString(1, parameter);
-            }
-            List<Row> rows = new ArrayList<>();
-            try (ResultSet found = query.executeQuery()) {
-                while (found.next()) {
-                    long expires = found.getLong(6); // 0 for NULL
-                    long used = found.getLong(7);
-                    ApiToken token = new ApiToken(
-                            found.getString(1),
-                            found.getString(2),
-                            found.getString(3),
-                            found.getString(4),
-                            String.valueOf(ApiToken.time(found.getLong(5))),
-                            ApiToken.time(expires),
-                            ApiToken.time(used));
-                    rows.add(new Row(token, expires, used));
-                }
-            }
-            return rows;
-        }
+    private static ApiToken describe(Token token) {
+        return new ApiToken(
+                token.id(),
+                token.name(),
+                token.scope(),
+                token.createdBy(),
+                String.valueOf(ApiToken.time(token.createdMillis())),
+                ApiToken.time(token.expiresMillis()),
+                ApiToken.time(token.usedMillis()));
     }
 
     private static String hash(String token) {

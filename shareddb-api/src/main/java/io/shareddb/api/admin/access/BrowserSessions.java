@@ -3,7 +3,7 @@ package io.shareddb.api.admin.access;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.Scope;
-import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.admin.metadata.LogoutRecords;
 import io.shareddb.cluster.member.ClusterJson;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -25,8 +25,8 @@ public final class BrowserSessions {
     private final Clock clock;
     private final Logouts logouts;
 
-    public BrowserSessions(Sealer sealer, ClusterTables tables, Clock clock) {
-        this.logouts = new Logouts(tables, clock);
+    public BrowserSessions(Sealer sealer, LogoutRecords records, Clock clock) {
+        this.logouts = new Logouts(records, clock);
         this.sealer = sealer;
         this.clock = clock;
     }

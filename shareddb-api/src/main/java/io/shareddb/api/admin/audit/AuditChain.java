@@ -1,6 +1,7 @@
 package io.shareddb.api.admin.audit;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import io.shareddb.api.admin.metadata.AuditRecords;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.protocol.auth.Digests;
 import java.io.BufferedReader;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AuditChain {
     /** Before the first entry. */
-    static final String START = "0".repeat(64);
+    static final String START = AuditRecords.START_HASH;
 
     private String last = START;
     private long entries;

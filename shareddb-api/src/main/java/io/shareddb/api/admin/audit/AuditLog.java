@@ -3,13 +3,12 @@ package io.shareddb.api.admin.audit;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.shareddb.api.admin.access.Sealer;
-import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.admin.metadata.AuditRecords;
+import io.shareddb.api.admin.metadata.AuditRecords.Batch;
+import io.shareddb.api.admin.metadata.AuditRecords.Entry;
+import io.shareddb.api.admin.metadata.AuditRecords.Head;
 import io.shareddb.cluster.member.ClusterJson;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +21,7 @@ public final class AuditLog {
     private static final String ABOUT = "audit head";
     private static final int PAGE = 1000;
 
-    private final ClusterTables tables;
+    private final AuditRecords records;
     private final Sealer sealer;
 
     /** An entry as it is kept. */
@@ -36,37 +35,24 @@ public final class AuditLog {
         }
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares it
-    private record Head(long number, String hash, byte[] seal) {
-        static final Head NONE = new Head(0, AuditChain.START, new byte[0]);
-
-        byte[] text() {
-            return (number + " " + hash).getBytes(StandardCharsets.US_ASCII);
-        }
-    }
-
-    public AuditLog(ClusterTables tables, Sealer sealer) {
-        this.tables = tables;
+    public AuditLog(AuditRecords records, Sealer sealer) {
+        this.records = records;
         this.sealer = sealer;
     }
 
     /** Writes {@code entries} in order; returns when a majority of the nodes has them. */
     void append(List<AuditEntry> entries) {
-        tables.write(connection -> {
-            try (PreparedStatement first = connection.prepareStatement(
-                    "INSERT INTO shareddb.audit_head (id, number, hash, seal) VALUES (1, 0, ?, '')"
-                            + " ON DUPLICATE KEY UPDATE id = id")) {
-                first.setString(1, AuditChain.START); // others wait for this row
-                first.executeUpdate();
-            }
-            Head head = head(connection, " FOR UPDATE");
-            boolean genuine = head.number() == 0 || isSealed(head);
+        records.append(head -> {
+            List<Entry> chained = new ArrayList<>();
+            long number = head.number();
+            String hash = head.hash();
             for (AuditEntry entry : entries) {
-                String text = text(entry.numbered(head.number() + 1));
-                head = new Head(head.number() + 1, AuditChain.hash(head.hash(), text), new byte[0]);
-                insert(connection, head, text);
+                number++;
+                String text = text(entry.numbered(number));
+                hash = AuditChain.hash(hash, text);
+                chained.add(new Entry(number, hash, text));
             }
-            return update(connection, head, genuine);
+            return new Batch(chained, newHead(number, hash, head.number() == 0 || isSealed(head)));
         });
     }
 
@@ -78,83 +64,52 @@ public final class AuditLog {
         }
     }
 
-    private static void insert(Connection connection, Head head, String text) throws SQLException {
-        try (PreparedStatement insert =
-                connection.prepareStatement("INSERT INTO shareddb.audit (number, entry, hash) VALUES (?, ?, ?)")) {
-            insert.setLong(1, head.number());
-            insert.setString(2, text);
-            insert.setString(3, head.hash());
-            insert.executeUpdate();
-        }
-    }
-
     /** @param genuine false if no node wrote the head before this one: a seal would vouch for a forged chain */
-    private int update(Connection connection, Head head, boolean genuine) throws SQLException {
-        try (PreparedStatement update = connection.prepareStatement(
-                "UPDATE shareddb.audit_head SET number = ?, hash = ?, seal = ? WHERE id = 1")) {
-            update.setLong(1, head.number());
-            update.setString(2, head.hash());
-            update.setBytes(3, genuine ? sealer.seal(head.text(), ABOUT) : new byte[0]);
-            return update.executeUpdate();
-        }
+    private Head newHead(long number, String hash, boolean genuine) {
+        return new Head(number, hash, genuine ? sealer.seal(sealedText(number, hash), ABOUT) : new byte[0]);
     }
 
-    private static Head head(Connection connection, String lock) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(
-                        "SELECT number, hash, seal FROM shareddb.audit_head WHERE id = 1" + lock);
-                ResultSet rows = query.executeQuery()) {
-            return rows.next() ? new Head(rows.getLong(1), rows.getString(2), rows.getBytes(3)) : Head.NONE;
-        }
+    private static byte[] sealedText(long number, String hash) {
+        return (number + " " + hash).getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Seals the last hash anew if the cluster's secret was changed. For the leader, now and then. */
     public void renew() {
-        Head head = tables.read(Head.NONE, connection -> head(connection, ""));
+        Head head = records.head();
         if (head.number() > 0 && !sealer.isCurrent(head.seal(), ABOUT) && isSealed(head)) {
-            tables.write(connection -> {
-                Head locked = head(connection, " FOR UPDATE");
-                return update(connection, locked, isSealed(locked));
-            });
+            records.updateHead(locked -> newHead(locked.number(), locked.hash(), isSealed(locked)));
         }
     }
 
     private boolean isSealed(Head head) {
         return sealer.open(head.seal(), ABOUT)
-                .filter(text -> java.util.Arrays.equals(text, head.text()))
+                .filter(text -> java.util.Arrays.equals(text, sealedText(head.number(), head.hash())))
                 .isPresent();
     }
 
     public long size() {
-        return tables.read(Head.NONE, connection -> head(connection, "")).number();
+        return records.head().number();
     }
 
     /** The newest first, older than {@code before}. */
     public List<Line> page(long before, int limit) {
-        return lines("number < " + before + " ORDER BY number DESC LIMIT " + limit);
+        return lines(records.before(before, limit));
     }
 
     /** The oldest first, from behind {@code after}; empty at the end. */
     public List<Line> next(long after) {
-        return lines("number > " + after + " ORDER BY number LIMIT " + PAGE);
+        return lines(records.after(after, PAGE));
     }
 
-    private List<Line> lines(String condition) {
-        return tables.read(List.<Line>of(), connection -> {
-            List<Line> lines = new ArrayList<>();
-            try (PreparedStatement query =
-                            connection.prepareStatement("SELECT hash, entry FROM shareddb.audit WHERE " + condition);
-                    ResultSet rows = query.executeQuery()) {
-                while (rows.next()) {
-                    lines.add(new Line(rows.getString(1), rows.getString(2)));
-                }
-            }
-            return lines;
-        });
+    private static List<Line> lines(List<Entry> entries) {
+        return entries.stream()
+                .map(entry -> new Line(entry.hash(), entry.text()))
+                .toList();
     }
 
     /** Looks at every entry. What is written meanwhile does not matter. */
     public AuditChain.Result verify() {
-        Head head = tables.read(Head.NONE, connection -> head(connection, ""));
+        Head head = records.head();
         AuditChain chain = new AuditChain();
         while (chain.result().entries() < head.number()) {
             List<Line> lines = next(chain.result().entries());

@@ -1,6 +1,6 @@
 package io.shareddb.api.admin.backup;
 
-import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.admin.metadata.MetadataStore;
 import io.shareddb.engine.Credentials;
 import io.shareddb.engine.EngineAccess;
 import java.io.IOException;
@@ -51,7 +51,7 @@ public final class Branches {
         try {
             state = states.build(point, job);
             Credentials account = state.engine().addAccount("branch", "ALL");
-            state.engine().execute("DROP DATABASE IF EXISTS " + ClusterTables.DATABASE);
+            state.engine().execute("DROP DATABASE IF EXISTS " + MetadataStore.DATABASE);
             job.commit("Opening the branch");
             EngineAccess access = state.engine().access();
             String id = "branch-" + UUID.randomUUID().toString().substring(0, 6);

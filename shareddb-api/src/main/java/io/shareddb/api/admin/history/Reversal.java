@@ -2,7 +2,7 @@ package io.shareddb.api.admin.history;
 
 import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
-import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.admin.metadata.MetadataStore;
 import io.shareddb.api.admin.query.SqlSession;
 import io.shareddb.engine.mysql.history.ExactChange;
 import io.shareddb.engine.mysql.history.LoggedRow;
@@ -36,7 +36,7 @@ public final class Reversal {
     private static final int MOST_ROWS_WITH_TRIGGERS = 20_000;
     private static final int MOST_BYTES_WITH_TRIGGERS = 4 << 20;
     private static final int MOST_CONFLICTS = 100;
-    private static final Set<String> SYSTEM = Set.of("mysql", ClusterTables.DATABASE);
+    private static final Set<String> SYSTEM = Set.of("mysql", MetadataStore.DATABASE);
 
     private final SqlSession session;
     private final Connection catalog;

@@ -1,4 +1,4 @@
-/** What the cluster keeps for itself in the database: tokens, secrets, the audit log. */
+/** The interfaces through which the cluster stores its own data. Start at {@link MetadataStore}. */
 @NullMarked
 package io.shareddb.api.admin.metadata;
 

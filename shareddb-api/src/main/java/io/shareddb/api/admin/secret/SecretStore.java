@@ -3,15 +3,13 @@ package io.shareddb.api.admin.secret;
 import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.access.Sealer;
-import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.admin.metadata.SecretRecords;
+import io.shareddb.api.admin.metadata.SecretRecords.Content;
+import io.shareddb.api.admin.metadata.SecretRecords.Summary;
+import io.shareddb.api.admin.metadata.SecretRecords.Version;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +22,7 @@ public final class SecretStore {
     static final int KEPT_VERSIONS = 10;
     private static final long NOTE_READ_MILLIS = 60_000;
 
-    private final ClusterTables tables;
+    private final SecretRecords records;
     private final Sealer sealer;
     private final Clock clock;
 
@@ -49,12 +47,8 @@ public final class SecretStore {
         }
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares it
-    private record Row(
-            String name, int version, byte[] sealed, String changedBy, long changedMillis, long readMillis) {}
-
-    public SecretStore(ClusterTables tables, Sealer sealer, Clock clock) {
-        this.tables = tables;
+    public SecretStore(SecretRecords records, Sealer sealer, Clock clock) {
+        this.records = records;
         this.sealer = sealer;
         this.clock = clock;
     }
@@ -64,35 +58,28 @@ public final class SecretStore {
     }
 
     public List<About> list() {
-        return tables.read(List.<About>of(), connection -> {
-            List<About> all = new ArrayList<>();
-            try (PreparedStatement query = connection.prepareStatement(
-                            "SELECT name, version, changed_millis, changed_by, read_millis, read_by FROM shareddb.secrets s"
-                                    + " WHERE version = (SELECT MAX(version) FROM shareddb.secrets o WHERE o.name = s.name)"
-                                    + " ORDER BY name");
-                    ResultSet rows = query.executeQuery()) {
-                while (rows.next()) {
-                    long read = rows.getLong(5);
-                    all.add(new About(
-                            rows.getString(1),
-                            rows.getInt(2),
-                            Instant.ofEpochMilli(rows.getLong(3)).toString(),
-                            rows.getString(4),
-                            read == 0 ? null : Instant.ofEpochMilli(read).toString(),
-                            rows.getString(6)));
-                }
-            }
-            return all;
-        });
+        return records.list().stream().map(SecretStore::describe).toList();
+    }
+
+    private static About describe(Summary secret) {
+        return new About(
+                secret.name(),
+                secret.version(),
+                Instant.ofEpochMilli(secret.changedMillis()).toString(),
+                secret.changedBy(),
+                secret.readMillis() == 0
+                        ? null
+                        : Instant.ofEpochMilli(secret.readMillis()).toString(),
+                secret.readBy());
     }
 
     /** @param version 0 for the newest */
     public Optional<Value> find(String name, int version, String reader) {
-        Optional<Row> found = tables.read(Optional.<Row>empty(), connection -> row(connection, name, version, ""));
+        Optional<Version> found = records.find(name, version);
         if (found.isEmpty()) {
             return Optional.empty();
         }
-        Row row = found.get();
+        Version row = found.get();
         byte[] plain = sealer.open(row.sealed(), about(name, row.version()))
                 .orElseThrow(() -> new ProblemException(new Problem(
                         500,
@@ -102,7 +89,7 @@ public final class SecretStore {
                         "set CLUSTER_SECRET_PREVIOUS to the previous cluster secret, or store the secret again")));
         long now = clock.millis();
         if (now - row.readMillis() > NOTE_READ_MILLIS) {
-            noteRead(row, reader, now);
+            records.recordRead(row.name(), row.version(), reader, now);
         }
         return Optional.of(new Value(
                 name,
@@ -112,54 +99,18 @@ public final class SecretStore {
                 row.changedBy()));
     }
 
-    private void noteRead(Row row, String reader, long now) {
-        tables.note(connection -> {
-            try (PreparedStatement update = connection.prepareStatement(
-                    "UPDATE shareddb.secrets SET read_by = ?, read_millis = ? WHERE name = ? AND version = ?")) {
-                update.setString(1, reader);
-                update.setLong(2, now);
-                update.setString(3, row.name());
-                update.setInt(4, row.version());
-                return update.executeUpdate();
-            }
-        });
-    }
-
     /** A new version; returns its number, from 1. */
     public int put(String name, String value, String by) {
-        return tables.write(connection -> {
-            int version =
-                    row(connection, name, 0, " FOR UPDATE").map(Row::version).orElse(0) + 1;
-            insert(connection, name, version, value, by);
-            delete(connection, name, version - KEPT_VERSIONS);
-            return version;
-        });
-    }
-
-    private void insert(Connection connection, String name, int version, String value, String by) throws SQLException {
-        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO shareddb.secrets"
-                + " (name, version, sealed, changed_by, changed_millis) VALUES (?, ?, ?, ?, ?)")) {
-            insert.setString(1, name);
-            insert.setInt(2, version);
-            insert.setBytes(3, sealer.seal(value.getBytes(StandardCharsets.UTF_8), about(name, version)));
-            insert.setString(4, by);
-            insert.setLong(5, clock.millis());
-            insert.executeUpdate();
-        }
+        byte[] plain = value.getBytes(StandardCharsets.UTF_8);
+        return records.add(
+                name,
+                KEPT_VERSIONS,
+                version -> new Content(sealer.seal(plain, about(name, version)), by, clock.millis()));
     }
 
     /** With all versions; false if there was none. */
     public boolean delete(String name) {
-        return tables.write(connection -> delete(connection, name, Integer.MAX_VALUE)) > 0;
-    }
-
-    private static int delete(Connection connection, String name, int upTo) throws SQLException {
-        try (PreparedStatement delete =
-                connection.prepareStatement("DELETE FROM shareddb.secrets WHERE name = ? AND version <= ?")) {
-            delete.setString(1, name);
-            delete.setInt(2, upTo);
-            return delete.executeUpdate();
-        }
+        return records.delete(name);
     }
 
     /**
@@ -167,58 +118,15 @@ public final class SecretStore {
      * leader, now and then.
      */
     public void renew() {
-        List<Row> old = tables.read(List.<Row>of(), connection -> all(connection)).stream()
+        List<Version> old = records.allVersions().stream()
                 .filter(row -> !sealer.isCurrent(row.sealed(), about(row.name(), row.version())))
                 .toList();
-        for (Row row : old) {
+        for (Version row : old) {
             String about = about(row.name(), row.version());
             Optional<byte[]> plain = sealer.open(row.sealed(), about);
             if (plain.isPresent()) {
-                tables.write(connection -> {
-                    try (PreparedStatement update = connection.prepareStatement(
-                            "UPDATE shareddb.secrets SET sealed = ? WHERE name = ? AND version = ?")) {
-                        update.setBytes(1, sealer.seal(plain.get(), about));
-                        update.setString(2, row.name());
-                        update.setInt(3, row.version());
-                        return update.executeUpdate();
-                    }
-                });
+                records.reseal(row.name(), row.version(), sealer.seal(plain.get(), about));
             }
         }
-    }
-
-    private static final String ROW =
-            "SELECT name, version, sealed, changed_by, changed_millis, read_millis FROM shareddb.secrets";
-
-    private static Optional<Row> row(Connection connection, String name, int version, String lock) throws SQLException {
-        String condition = version == 0 ? "" : " AND version = " + version;
-        try (PreparedStatement query = connection.prepareStatement(
-                ROW + " WHERE name = ?" + condition + " ORDER BY version DESC LIMIT 1" + lock)) {
-            query.setString(1, name);
-            List<Row> rows = rows(query);
-            return rows.isEmpty() ? Optional.empty() : Optional.of(rows.get(0));
-        }
-    }
-
-    private static List<Row> all(Connection connection) throws SQLException {
-        try (PreparedStatement query = connection.prepareStatement(ROW)) {
-            return rows(query);
-        }
-    }
-
-    private static List<Row> rows(PreparedStatement query) throws SQLException {
-        List<Row> all = new ArrayList<>();
-        try (ResultSet rows = query.executeQuery()) {
-            while (rows.next()) {
-                all.add(new Row(
-                        rows.getString(1),
-                        rows.getInt(2),
-                        rows.getBytes(3),
-                        rows.getString(4),
-                        rows.getLong(5),
-                        rows.getLong(6)));
-            }
-        }
-        return all;
     }
 }

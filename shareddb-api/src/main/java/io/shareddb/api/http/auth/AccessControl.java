@@ -12,7 +12,7 @@ import io.shareddb.api.admin.access.DatabaseAccounts;
 import io.shareddb.api.admin.access.LocalToken;
 import io.shareddb.api.admin.access.Logins;
 import io.shareddb.api.admin.access.Sealer;
-import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.admin.metadata.LogoutRecords;
 import io.shareddb.api.http.endpoint.Authenticator;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.undertow.server.HttpServerExchange;
@@ -58,13 +58,13 @@ public final class AccessControl implements Authenticator {
      * Of one node.
      *
      * @param sealer of the cluster, for cookies
-     * @param tables keep logouts
+     * @param logouts stores the browser sessions that were ended
      */
     public AccessControl(
-            LocalToken local, ApiTokens tokens, Sealer sealer, ClusterTables tables, DatabaseAccounts accounts) {
+            LocalToken local, ApiTokens tokens, Sealer sealer, LogoutRecords logouts, DatabaseAccounts accounts) {
         this.local = local;
         this.tokens = tokens;
-        this.sessions = new BrowserSessions(sealer, tables, Clock.systemUTC());
+        this.sessions = new BrowserSessions(sealer, logouts, Clock.systemUTC());
         this.logins = new Logins(accounts, System::nanoTime);
     }
 

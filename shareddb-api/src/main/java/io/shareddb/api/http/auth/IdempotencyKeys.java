@@ -6,7 +6,7 @@ import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.access.Sealer;
-import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.admin.metadata.IdempotencyRecords;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.Request;
@@ -14,9 +14,6 @@ import io.shareddb.api.http.endpoint.Response;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.protocol.auth.Digests;
 import java.io.IOException;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLIntegrityConstraintViolationException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -44,7 +41,7 @@ public final class IdempotencyKeys {
             "an earlier request with this key is still running, or its response could not be stored",
             "Retry later. If the error persists, check whether the change was applied before you" + " use a new key.");
 
-    private final ClusterTables tables;
+    private final IdempotencyRecords records;
     private final Sealer sealer;
     private final Clock clock;
 
@@ -56,8 +53,8 @@ public final class IdempotencyKeys {
      */
     record Attempt(String fingerprint, @Nullable ForwardedResponse response) {}
 
-    public IdempotencyKeys(ClusterTables tables, Sealer sealer, Clock clock) {
-        this.tables = tables;
+    public IdempotencyKeys(IdempotencyRecords records, Sealer sealer, Clock clock) {
+        this.records = records;
         this.sealer = sealer;
         this.clock = clock;
     }
@@ -82,22 +79,8 @@ public final class IdempotencyKeys {
 
     private boolean claim(String id, String fingerprint) {
         long now = clock.millis();
-        tables.note(connection -> ClusterTables.update(
-                connection, "DELETE FROM shareddb.requests WHERE expires_millis < ? LIMIT 100", now));
-        byte[] attempt = seal(id, new Attempt(fingerprint, null));
-        return tables.write(connection -> {
-            try {
-                return ClusterTables.update(
-                                connection,
-                                "INSERT INTO shareddb.requests (id, sealed, expires_millis) VALUES (?, ?, ?)",
-                                id,
-                                attempt,
-                                now + LIFE.toMillis())
-                        > 0;
-            } catch (SQLIntegrityConstraintViolationException e) {
-                return false;
-            }
-        });
+        records.deleteExpired(now);
+        return records.putIfAbsent(id, seal(id, new Attempt(fingerprint, null)), now + LIFE.toMillis());
     }
 
     private Response execute(Endpoint.Handler handler, Request request, String id, String fingerprint)
@@ -107,8 +90,7 @@ public final class IdempotencyKeys {
             response = handler.handle(request);
         } catch (ProblemException e) {
             if (e.problem().code().equals("busy")) { // nothing ran, so the same key may come again
-                tables.write(connection ->
-                        ClusterTables.update(connection, "DELETE FROM shareddb.requests WHERE id = ?", id));
+                records.delete(id);
                 throw e;
             }
             // Other errors are kept: a procedure that fails may have committed a part.
@@ -122,8 +104,7 @@ public final class IdempotencyKeys {
                             fingerprint,
                             new ForwardedResponse(whole.status(), whole.mediaType(), whole.body(), whole.headers())));
             try {
-                tables.write(connection -> ClusterTables.update(
-                        connection, "UPDATE shareddb.requests SET sealed = ? WHERE id = ?", attempt, id));
+                records.update(id, attempt);
             } catch (ProblemException e) {
                 log.info("cannot store the response for an idempotency key: {}", e.getMessage());
             }
@@ -132,16 +113,7 @@ public final class IdempotencyKeys {
     }
 
     private Response replay(String id, String fingerprint) throws IOException {
-        byte[] sealed = tables.write(
-                connection -> { // at the leader: this node may not have the row yet
-                    try (PreparedStatement query = connection.prepareStatement(
-                            "SELECT sealed FROM shareddb.requests WHERE id = ? FOR UPDATE")) {
-                        query.setString(1, id);
-                        try (ResultSet row = query.executeQuery()) {
-                            return row.next() ? row.getBytes(1) : new byte[0];
-                        }
-                    }
-                });
+        byte[] sealed = records.find(id).orElse(new byte[0]);
         byte[] json = sealer.open(sealed, about(id)).orElseThrow(() -> new ProblemException(UNKNOWN));
         Attempt attempt = ClusterJson.mapper().readValue(json, Attempt.class);
         if (!attempt.fingerprint().equals(fingerprint)) {

@@ -10,7 +10,8 @@ import io.shareddb.api.admin.access.ApiTokens;
 import io.shareddb.api.admin.access.LocalClient;
 import io.shareddb.api.admin.access.LocalToken;
 import io.shareddb.api.admin.access.Sealer;
-import io.shareddb.api.admin.metadata.ClusterTables;
+import io.shareddb.api.admin.metadata.MetadataStore;
+import io.shareddb.api.admin.metadata.mysql.MySqlMetadataStore;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
@@ -52,10 +53,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Two nodes of a cluster, whose database knows {@code root} and {@code app}, both with the password {@code right}. */
 class AccessControlTest {
     private final Sealer sealer = new Sealer(List.of(new byte[32]));
-    private final ClusterTables tables = new ClusterTables((caller, options) -> {
+    private final MetadataStore metadata = new MySqlMetadataStore((caller, options) -> {
         throw new SQLException("there is no such database", "42000", 1049);
     });
-    private final ApiTokens tokens = new ApiTokens(tables, Clock.systemUTC());
+    private final ApiTokens tokens = new ApiTokens(metadata.tokens(), Clock.systemUTC());
     private final List<String> changes = new CopyOnWriteArrayList<>();
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<Node> nodes = new ArrayList<>();
@@ -76,7 +77,8 @@ class AccessControlTest {
             this.number = number;
             int port = freePort();
             LocalToken token = LocalToken.make(directory.resolve(number + " token"), port);
-            AccessControl access = new AccessControl(token, tokens, sealer, tables, AccessControlTest.this::check);
+            AccessControl access =
+                    new AccessControl(token, tokens, sealer, metadata.logouts(), AccessControlTest.this::check);
             List<Endpoint> endpoints = new ArrayList<>(new LoginEndpoints(access, this).endpoints());
             endpoints.add(Endpoint.of(
                     "GET",

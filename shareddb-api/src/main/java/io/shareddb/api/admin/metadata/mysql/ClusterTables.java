@@ -1,4 +1,4 @@
-package io.shareddb.api.admin.metadata;
+package io.shareddb.api.admin.metadata.mysql;
 
 import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.Problem;
@@ -8,9 +8,11 @@ import io.shareddb.api.admin.query.SqlConnections;
 import io.shareddb.api.admin.query.SqlSession;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -23,11 +25,8 @@ import org.slf4j.LoggerFactory;
  * Tables that the cluster keeps for itself, in a database of its own: replicated, copied and dumped as everybody's
  * data. They are made when something is first written. Thread-safe; blocks.
  */
-public final class ClusterTables implements AutoCloseable {
+final class ClusterTables implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterTables.class);
-
-    /** Holds nothing else. */
-    public static final String DATABASE = "shareddb";
 
     private static final Set<Integer> MISSING = Set.of(1049, 1146);
     private static final Set<Integer> REPEATABLE = Set.of(1205, 1213);
@@ -69,11 +68,11 @@ public final class ClusterTables implements AutoCloseable {
 
     /** Does something in a session, as one transaction. Repeated if the database asks for it. */
     @FunctionalInterface
-    public interface Work<T> {
+    interface Work<T> {
         T in(Connection connection) throws SQLException;
     }
 
-    public ClusterTables(SqlConnections connections) {
+    ClusterTables(SqlConnections connections) {
         this.connections = connections;
         notes = new ThreadPoolExecutor(
                 1,
@@ -91,7 +90,7 @@ public final class ClusterTables implements AutoCloseable {
     }
 
     /** The same as {@link #write}, soon, for what nobody waits for and may be lost; does not block. */
-    public void note(Work<?> work) {
+    void note(Work<?> work) {
         notes.execute(() -> {
             try {
                 write(work);
@@ -112,7 +111,7 @@ public final class ClusterTables implements AutoCloseable {
      * @param empty if there are no tables yet
      * @throws ProblemException if the database does not answer
      */
-    public <T> T read(T empty, Work<T> work) {
+    <T> T read(T empty, Work<T> work) {
         try {
             return read(READING, empty, work);
         } catch (SQLException e) {
@@ -124,7 +123,7 @@ public final class ClusterTables implements AutoCloseable {
     }
 
     /** The same as {@link #read}, from what this node has: it waits neither for replication nor for a leader. */
-    public <T> T readLocally(T empty, Work<T> work) {
+    <T> T readLocally(T empty, Work<T> work) {
         try {
             return read(READING_ANY, empty, work);
         } catch (SQLException e) {
@@ -148,7 +147,7 @@ public final class ClusterTables implements AutoCloseable {
      *
      * @throws ProblemException if the database does not take it; with {@code work}'s own, nothing was changed
      */
-    public <T> T write(Work<T> work) {
+    <T> T write(Work<T> work) {
         for (int attempt = 1; ; attempt++) {
             try (SqlSession session = connections.open(CLUSTER, WRITING)) {
                 Connection connection = session.connection();
@@ -174,12 +173,37 @@ public final class ClusterTables implements AutoCloseable {
     }
 
     /** Executes {@code sql} with {@code values} for its question marks; returns the number of affected rows. */
-    public static int update(Connection connection, String sql, Object... values) throws SQLException {
+    static int update(Connection connection, String sql, Object... values) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            for (int i = 0; i < values.length; i++) {
-                statement.setObject(i + 1, values[i]);
-            }
+            bind(statement, values);
             return statement.executeUpdate();
+        }
+    }
+
+    /** Converts the current row of a result. */
+    @FunctionalInterface
+    interface RowMapper<T> {
+        T map(ResultSet row) throws SQLException;
+    }
+
+    /** Executes {@code sql} with {@code values} as its parameters, and returns all rows. */
+    static <T> List<T> query(Connection connection, RowMapper<T> mapper, String sql, Object... values)
+            throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            bind(statement, values);
+            try (ResultSet rows = statement.executeQuery()) {
+                List<T> mapped = new ArrayList<>();
+                while (rows.next()) {
+                    mapped.add(mapper.map(rows));
+                }
+                return mapped;
+            }
+        }
+    }
+
+    private static void bind(PreparedStatement statement, Object[] values) throws SQLException {
+        for (int i = 0; i < values.length; i++) {
+            statement.setObject(i + 1, values[i]);
         }
     }
 

@@ -1,0 +1,20 @@
+package io.shareddb.api.admin.metadata;
+
+import java.util.Optional;
+
+/** The idempotency keys in a {@link MetadataStore}, each with an encrypted value. */
+public interface IdempotencyRecords {
+    /** Returns false, and changes nothing, if the key exists. */
+    boolean putIfAbsent(String id, byte[] sealed, long expiresMillis);
+
+    /** Returns the latest committed value. Requires a leader. */
+    Optional<byte[]> find(String id);
+
+    /** Replaces the value if the key exists. */
+    void update(String id, byte[] sealed);
+
+    void delete(String id);
+
+    /** Deletes a limited number of keys that expired before {@code nowMillis}, in the background. */
+    void deleteExpired(long nowMillis);
+}
