@@ -1,6 +1,6 @@
 package io.shareddb.node;
 
-import io.shareddb.api.http.server.TimingsSource;
+import io.shareddb.api.admin.cluster.TimingsSource;
 import io.shareddb.engine.mysql.capture.CommitTimings;
 import io.shareddb.log.LogTimings;
 import io.shareddb.proxy.config.ProxyMetrics;

@@ -1,8 +1,8 @@
 package io.shareddb.node;
 
 import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.cluster.TimingsSource;
 import io.shareddb.api.admin.remote.NodeRequests;
-import io.shareddb.api.http.server.TimingsSource;
 import io.shareddb.api.v1.activity.SessionEndpoints;
 import io.shareddb.api.v1.activity.StatementEndpoints;
 import io.shareddb.log.NodeId;

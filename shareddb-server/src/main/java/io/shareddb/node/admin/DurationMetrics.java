@@ -8,7 +8,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.Quantile;
 import io.prometheus.metrics.model.snapshots.Quantiles;
 import io.prometheus.metrics.model.snapshots.SummarySnapshot;
-import io.shareddb.api.http.server.TimingsSource;
+import io.shareddb.api.admin.cluster.TimingsSource;
 import io.shareddb.proxy.stats.Latencies;
 import io.shareddb.proxy.stats.StatementStatistics;
 import io.shareddb.proxy.stats.Totals;

@@ -1,7 +1,6 @@
 package io.shareddb.api.admin.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.shareddb.api.http.server.TimingsSource;
 import io.shareddb.cluster.member.ClusterJson;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -5,6 +5,8 @@ import io.shareddb.api.admin.JsonBytes;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.cluster.StageView;
+import io.shareddb.api.admin.cluster.TimingsSource;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;

@@ -1,4 +1,4 @@
-package io.shareddb.api.http.server;
+package io.shareddb.api.admin.cluster;
 
 import java.util.Map;
 import org.HdrHistogram.Histogram;

@@ -1,4 +1,4 @@
-package io.shareddb.api.http.server;
+package io.shareddb.api.admin.cluster;
 
 import org.HdrHistogram.Histogram;
 
@@ -8,7 +8,7 @@ import org.HdrHistogram.Histogram;
  * @param count how many were timed
  */
 public record StageView(long count, long p50, long p90, long p99, long max) {
-    static StageView of(Histogram histogram) {
+    public static StageView of(Histogram histogram) {
         return new StageView(
                 histogram.getTotalCount(),
                 histogram.getValueAtPercentile(50),
