@@ -82,6 +82,21 @@ class DependencyDirectionTest {
     }
 
     @Test
+    void adminServicesDoNotDependOnHttp() {
+        holds(noClasses()
+                .that()
+                .resideInAPackage("io.shareddb.api.admin..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        "io.undertow..",
+                        "io.shareddb.api.http..",
+                        "io.shareddb.api.v1..",
+                        "io.shareddb.api.peer..",
+                        "io.shareddb.api.compat.."));
+    }
+
+    @Test
     void httpServerIsTheApisBusiness() {
         onlyIn("io.shareddb.api..", "io.undertow..");
     }

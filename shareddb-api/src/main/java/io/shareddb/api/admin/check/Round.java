@@ -10,6 +10,7 @@ import io.shareddb.api.admin.monitor.NodeView;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.log.NodeId;
 import io.shareddb.log.io.FailureText;
@@ -35,6 +36,7 @@ public final class Round implements AutoCloseable {
 
     private final String id = UUID.randomUUID().toString();
     private final Map<String, NodeId> members = new TreeMap<>();
+    private final Map<NodeId, String> names = new LinkedHashMap<>(); // in the order of members
     private final NodeRequests requests;
     private final Participant own;
     private int number;
@@ -61,6 +63,7 @@ public final class Round implements AutoCloseable {
 
     Round(List<NodeView> nodes, NodeRequests requests, Participant own) {
         nodes.forEach(node -> members.put(node.id(), new NodeId(node.memberId())));
+        members.forEach((node, member) -> names.put(member, node));
         this.requests = requests;
         this.own = own;
     }
@@ -111,13 +114,9 @@ public final class Round implements AutoCloseable {
     private Map<String, Future<ForwardedResponse>> send(Function<String, Participant.Call> calls)
             throws InterruptedException {
         Map<String, Future<ForwardedResponse>> answers = new LinkedHashMap<>();
-        members.forEach((node, member) -> {
-            if (!member.equals(requests.own())) {
-
-                answers.put(
-                        node, requests.send(member, request(calls.apply(node))).toCompletableFuture());
-            }
-        });
+        Peers.ask(requests, names.keySet(), member -> request(calls.apply(Objects.requireNonNull(names.get(member)))))
+                .responses()
+                .forEach((member, response) -> answers.put(Objects.requireNonNull(names.get(member)), response));
         for (String node : members.keySet()) {
             if (!answers.containsKey(node)) {
                 answers.put(node, answerHere(calls.apply(node)));
@@ -128,12 +127,9 @@ public final class Round implements AutoCloseable {
 
     /** Tells the other nodes that schema changes up to {@code seq} were compared. Does not wait. */
     static void announceChecked(List<NodeView> nodes, NodeRequests requests, long seq) {
-        for (NodeView node : nodes) {
-            NodeId member = new NodeId(node.memberId());
-            if (!member.equals(requests.own())) {
-                var unused = requests.send(member, request(new Participant.Call("", 0, null, seq)));
-            }
-        }
+        List<NodeId> targets =
+                nodes.stream().map(node -> new NodeId(node.memberId())).toList();
+        Peers.ask(requests, targets, member -> request(new Participant.Call("", 0, null, seq)));
     }
 
     private static ForwardedRequest request(Participant.Call call) {

@@ -2,17 +2,14 @@ package io.shareddb.api.v1.activity;
 
 import io.shareddb.api.admin.Caller;
 import io.shareddb.api.admin.remote.ForwardedRequest;
-import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
-import io.shareddb.api.admin.remote.OtherNodes;
-import io.shareddb.cluster.member.ClusterJson;
+import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -41,19 +38,13 @@ record Parts<T>(List<T> items, List<String> missing) {
             Class<P> type,
             Function<P, List<T>> itemsOf)
             throws IOException {
-        OtherNodes others = OtherNodes.ask(
-                nodes, node -> ForwardedRequest.get("/v1/nodes/" + node.value() + what, query, caller), LIMIT);
+        Peers others = Peers.askAll(
+                        nodes, node -> ForwardedRequest.get("/v1/nodes/" + node.value() + what, query, caller))
+                .within(LIMIT);
         List<T> items = new ArrayList<>(here.get());
         List<String> missing = new ArrayList<>();
-        for (Map.Entry<NodeId, Optional<ForwardedResponse>> answer :
-                others.answers().entrySet()) {
-            Optional<ForwardedResponse> part = answer.getValue().filter(response -> response.status() == 200);
-            if (part.isPresent()) {
-                items.addAll(
-                        itemsOf.apply(ClusterJson.mapper().readValue(part.get().body(), type)));
-            } else {
-                missing.add(names.apply(answer.getKey()));
-            }
+        for (P part : others.collect(type, node -> missing.add(names.apply(node)))) {
+            items.addAll(itemsOf.apply(part));
         }
         return new Parts<>(items, missing);
     }

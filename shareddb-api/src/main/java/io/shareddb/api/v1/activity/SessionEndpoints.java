@@ -11,7 +11,7 @@ import io.shareddb.api.admin.activity.SessionView;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
-import io.shareddb.api.admin.remote.OtherNodes;
+import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Place;
@@ -108,16 +108,16 @@ public final class SessionEndpoints implements EndpointGroup {
         if (source.end(request.caller(), id, !what.isEmpty())) {
             return Response.nothing();
         }
-        OtherNodes others = OtherNodes.ask(
-                nodes,
-                node -> new ForwardedRequest(
-                        "DELETE",
-                        "/v1/nodes/" + node.value() + "/sessions/" + id + what,
-                        Map.of(),
-                        request.caller(),
-                        new byte[0]),
-                LIMIT);
-        Map<NodeId, Optional<ForwardedResponse>> answers = others.answers();
+        Peers others = Peers.askAll(
+                        nodes,
+                        node -> new ForwardedRequest(
+                                "DELETE",
+                                "/v1/nodes/" + node.value() + "/sessions/" + id + what,
+                                Map.of(),
+                                request.caller(),
+                                new byte[0]))
+                .within(LIMIT);
+        Map<NodeId, Optional<ForwardedResponse>> answers = others.awaitAll();
         return answers.values().stream()
                 .flatMap(Optional::stream)
                 .filter(answer -> answer.status() != 404)

@@ -9,15 +9,13 @@ import io.shareddb.api.admin.check.Participant;
 import io.shareddb.api.admin.check.Round;
 import io.shareddb.api.admin.check.SelfCheck;
 import io.shareddb.api.admin.remote.ForwardedRequest;
-import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
-import io.shareddb.api.admin.remote.OtherNodes;
+import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.cluster.member.ClusterJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** The self-check over HTTP. Thread-safe. */
 public final class CheckEndpoints implements EndpointGroup {
@@ -73,13 +70,9 @@ public final class CheckEndpoints implements EndpointGroup {
         List<CheckReport> reports = new ArrayList<>();
         check.lastReport().ifPresent(reports::add);
         if (!request.caller().equals(Round.COORDINATOR)) {
-            OtherNodes others =
-                    OtherNodes.ask(nodes, node -> ForwardedRequest.get(PATH, Map.of(), Round.COORDINATOR), ANSWERS);
-            for (Optional<ForwardedResponse> answer : others.answers().values()) {
-                if (answer.isPresent() && answer.get().status() == 200) {
-                    reports.add(ClusterJson.mapper().readValue(answer.get().body(), CheckReport.class));
-                }
-            }
+            reports.addAll(Peers.askAll(nodes, node -> ForwardedRequest.get(PATH, Map.of(), Round.COORDINATOR))
+                    .within(ANSWERS)
+                    .collect(CheckReport.class, unreachable -> {}));
         }
         return Response.json(reports.stream()
                 .max(Comparator.comparing(report -> Instant.parse(report.endedAt())))

@@ -9,6 +9,7 @@ import io.shareddb.api.admin.monitor.MetricsHistory.Series;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Place;
@@ -118,12 +119,9 @@ public final class MonitoringEndpoints implements EndpointGroup {
     private Map<Long, Map<String, Double>> elsewhere(Request request, long from) throws InterruptedException {
         Map<String, String> query = new HashMap<>(request.query());
         query.put("here", "true");
-        List<CompletableFuture<ForwardedResponse>> answers = nodes.others().stream()
-                .map(node -> nodes.send(node, ForwardedRequest.get("/v1/metrics", query, request.caller()))
-                        .toCompletableFuture())
-                .toList();
+        Peers peers = Peers.askAll(nodes, node -> ForwardedRequest.get("/v1/metrics", query, request.caller()));
         Map<Long, Map<String, Double>> most = Map.of();
-        for (CompletableFuture<ForwardedResponse> answer : answers) {
+        for (CompletableFuture<ForwardedResponse> answer : peers.responses().values()) {
             try {
                 Map<Long, Map<String, Double>> points =
                         points(answer.get(ANSWER_SECONDS, TimeUnit.SECONDS).json(), from);

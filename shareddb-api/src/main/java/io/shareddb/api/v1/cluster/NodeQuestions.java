@@ -5,9 +5,11 @@ import io.shareddb.api.admin.monitor.ClusterMonitor;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
@@ -26,7 +26,7 @@ public final class NodeQuestions {
     /** The parameter of what a node is to answer by itself. */
     static final String HERE = "here";
 
-    private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private final NodeRequests nodes;
     private final ClusterMonitor monitor;
@@ -53,27 +53,22 @@ public final class NodeQuestions {
     Answers ask(Function<NodeId, String> path, Request request) throws InterruptedException {
         Map<String, String> query = new HashMap<>(request.query());
         query.put(HERE, "true");
-        Map<NodeId, CompletableFuture<ForwardedResponse>> asked = new LinkedHashMap<>();
-        for (NodeId node : nodes.others()) {
-            asked.put(
-                    node,
-                    nodes.send(node, ForwardedRequest.get(path.apply(node), query, request.caller()))
-                            .toCompletableFuture());
-        }
-        long end = System.nanoTime() + LIMIT_NANOS;
+        Peers peers = Peers.askAll(nodes, node -> ForwardedRequest.get(path.apply(node), query, request.caller()))
+                .within(TIMEOUT);
         Map<String, JsonNode> bodies = new LinkedHashMap<>();
         List<String> missing = new ArrayList<>();
-        for (Map.Entry<NodeId, CompletableFuture<ForwardedResponse>> one : asked.entrySet()) {
+        for (Map.Entry<NodeId, CompletableFuture<ForwardedResponse>> one :
+                peers.responses().entrySet()) {
             String name = monitor.name(one.getKey());
             try {
-                long left = Math.max(0, end - System.nanoTime());
-                ForwardedResponse answer = one.getValue().get(left, TimeUnit.NANOSECONDS);
+
+                ForwardedResponse answer = one.getValue().get();
                 if (answer.status() == 200) {
                     bodies.put(name, answer.json());
                 } else {
                     missing.add(name);
                 }
-            } catch (ExecutionException | TimeoutException | IOException e) {
+            } catch (ExecutionException | IOException e) {
                 missing.add(name);
             }
         }

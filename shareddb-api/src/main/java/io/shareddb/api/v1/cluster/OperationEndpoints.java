@@ -10,11 +10,13 @@ import io.shareddb.api.admin.operation.Task;
 import io.shareddb.api.admin.remote.ForwardedRequest;
 import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.log.NodeId;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -113,10 +115,14 @@ public final class OperationEndpoints implements EndpointGroup {
             return Response.json(found.get());
         }
         if (!request.flag(HERE)) {
-            List<CompletableFuture<ForwardedResponse>> answers = nodes.others().stream()
-                    .map(node -> ask(node, method, request, id))
-                    .toList();
-            for (CompletableFuture<ForwardedResponse> answer : answers) {
+            ForwardedRequest forwarded = new ForwardedRequest(
+                    method,
+                    "/v1/operations/" + URLEncoder.encode(id, StandardCharsets.UTF_8),
+                    Map.of(HERE, "true"),
+                    request.caller(),
+                    new byte[0]);
+            Peers peers = Peers.askAll(nodes, node -> forwarded);
+            for (CompletableFuture<ForwardedResponse> answer : peers.responses().values()) {
                 Optional<ForwardedResponse> said = await(answer);
                 if (said.isPresent() && said.get().status() != 404) {
                     return Response.of(said.get());
@@ -134,19 +140,6 @@ public final class OperationEndpoints implements EndpointGroup {
                 "no-such-operation",
                 "Operation " + id + " does not exist",
                 "no reachable node has a record of this operation"));
-    }
-
-    private CompletableFuture<ForwardedResponse> ask(NodeId node, String method, Request request, String id) {
-        return nodes.send(
-                        node,
-                        new ForwardedRequest(
-                                method,
-                                "/v1/operations/"
-                                        + java.net.URLEncoder.encode(id, java.nio.charset.StandardCharsets.UTF_8),
-                                Map.of(HERE, "true"),
-                                request.caller(),
-                                new byte[0]))
-                .toCompletableFuture();
     }
 
     private static Optional<ForwardedResponse> await(CompletableFuture<ForwardedResponse> answer)

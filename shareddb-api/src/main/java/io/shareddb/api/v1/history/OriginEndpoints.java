@@ -2,22 +2,19 @@ package io.shareddb.api.v1.history;
 
 import io.shareddb.api.admin.Scope;
 import io.shareddb.api.admin.remote.ForwardedRequest;
-import io.shareddb.api.admin.remote.ForwardedResponse;
 import io.shareddb.api.admin.remote.NodeRequests;
-import io.shareddb.api.admin.remote.OtherNodes;
+import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.api.http.endpoint.Endpoint;
 import io.shareddb.api.http.endpoint.EndpointGroup;
 import io.shareddb.api.http.endpoint.Place;
 import io.shareddb.api.http.endpoint.Request;
 import io.shareddb.api.http.endpoint.Response;
-import io.shareddb.cluster.member.ClusterJson;
 import io.shareddb.engine.mysql.history.TransactionHistory;
 import io.shareddb.engine.mysql.origin.OriginJournal;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,21 +119,12 @@ public final class OriginEndpoints implements EndpointGroup {
 
     private <T> List<T> askOthers(String what, Map<String, String> query, Class<T> type, Set<String> missing)
             throws IOException {
-        OtherNodes others = OtherNodes.ask(
-                nodes,
-                node -> ForwardedRequest.get("/v1/nodes/" + node.value() + what, query, HistoryEndpoints.CLUSTER),
-                ANSWER);
-        List<T> parts = new ArrayList<>();
-        for (Map.Entry<NodeId, Optional<ForwardedResponse>> answer :
-                others.answers().entrySet()) {
-            Optional<ForwardedResponse> part = answer.getValue().filter(response -> response.status() == 200);
-            if (part.isPresent()) {
-                parts.add(ClusterJson.mapper().readValue(part.get().body(), type));
-            } else {
-                missing.add(names.apply(answer.getKey()));
-            }
-        }
-        return parts;
+        Peers others = Peers.askAll(
+                        nodes,
+                        node -> ForwardedRequest.get(
+                                "/v1/nodes/" + node.value() + what, query, HistoryEndpoints.CLUSTER))
+                .within(ANSWER);
+        return others.collect(type, node -> missing.add(names.apply(node)));
     }
 
     /** Fetches from all nodes as the search goes back. One thread. */

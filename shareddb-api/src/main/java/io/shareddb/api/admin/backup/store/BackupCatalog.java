@@ -3,6 +3,7 @@ package io.shareddb.api.admin.backup.store;
 import io.shareddb.api.admin.Problem;
 import io.shareddb.api.admin.ProblemException;
 import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.remote.Peers;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,18 +30,29 @@ public record BackupCatalog(
      */
     public record Listing(List<StoredBackup> items, List<String> warnings) {}
 
+    private record Source(BackupStore store, Contents contents) {}
+
+    /** The backups of one store. A peer's request is already under way. */
+    private interface Contents {
+        List<Backup> await() throws IOException;
+    }
+
     public Listing list() {
-        List<BackupStore> stores = new ArrayList<>(List.of(directory));
-        nodes.others().forEach(node -> stores.add(new PeerStore(names.apply(node), node, nodes)));
-        bucket.ifPresent(stores::add);
+        List<Source> sources = new ArrayList<>();
+        sources.add(new Source(directory, directory::list));
+        Peers.askAll(nodes, node -> PeerStore.listRequest()).responses().forEach((node, response) -> {
+            PeerStore peer = new PeerStore(names.apply(node), node, nodes);
+            sources.add(new Source(peer, () -> peer.listed(response)));
+        });
+        bucket.ifPresent(store -> sources.add(new Source(store, store::list)));
         Map<String, StoredBackup> found = new HashMap<>();
         List<String> warnings = new ArrayList<>();
-        for (BackupStore store : stores) {
+        for (Source source : sources) {
             try {
-                for (Backup backup : store.list()) {
+                for (Backup backup : source.contents().await()) {
                     found.computeIfAbsent(backup.id(), id -> new StoredBackup(backup, new ArrayList<>()))
                             .stores()
-                            .add(store);
+                            .add(source.store());
                 }
             } catch (IOException e) {
                 warnings.add("Some backups may be missing: " + e.getMessage());

@@ -10,6 +10,7 @@ import io.shareddb.log.NodeId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** The directory of another node. It answers the routes of backups for itself alone if they have {@link #HERE}. */
@@ -21,7 +22,16 @@ public record PeerStore(String name, NodeId node, NodeRequests nodes) implements
 
     @Override
     public List<Backup> list() throws IOException {
-        return List.of(ClusterJson.mapper().readValue(ask("GET", "", Map.of(HERE, "true")), Backup[].class));
+        return listed(nodes.send(node, listRequest()).toCompletableFuture());
+    }
+
+    static ForwardedRequest listRequest() {
+        return request("GET", "", Map.of(HERE, "true"));
+    }
+
+    /** Waits for this node's response to {@link #listRequest}. */
+    List<Backup> listed(CompletableFuture<ForwardedResponse> response) throws IOException {
+        return List.of(ClusterJson.mapper().readValue(body(response), Backup[].class));
     }
 
     @Override
@@ -43,11 +53,16 @@ public record PeerStore(String name, NodeId node, NodeRequests nodes) implements
     }
 
     private byte[] ask(String method, String path, Map<String, String> query) throws IOException {
+        return body(nodes.send(node, request(method, path, query)).toCompletableFuture());
+    }
+
+    private static ForwardedRequest request(String method, String path, Map<String, String> query) {
+        return new ForwardedRequest(method, "/v1/backups" + path, query, CLUSTER, new byte[0]);
+    }
+
+    private byte[] body(CompletableFuture<ForwardedResponse> response) throws IOException {
         try {
-            ForwardedResponse answer = nodes.send(
-                            node, new ForwardedRequest(method, "/v1/backups" + path, query, CLUSTER, new byte[0]))
-                    .toCompletableFuture()
-                    .join();
+            ForwardedResponse answer = response.join();
             if (answer.status() >= 300) {
                 throw new IOException(name + ": " + answer.json().path("detail").asText());
             }
