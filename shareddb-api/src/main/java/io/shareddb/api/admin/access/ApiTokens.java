@@ -110,7 +110,11 @@ public final class ApiTokens {
         return next;
     }
 
-    /** @param life null: until it is revoked */
+    /**
+     * Creates and stores a token.
+     *
+     * @param life null: until it is revoked
+     */
     public Created add(String name, Scope scope, @Nullable Duration life, String by) {
         byte[] random = new byte[RANDOM_BYTES];
         RANDOM.nextBytes(random);

@@ -15,7 +15,11 @@ public final class Previews {
 
     private Previews() {}
 
-    /** @param to null: whichever node is best prepared */
+    /**
+     * Previews a transfer of leadership.
+     *
+     * @param to null: whichever node is best prepared
+     */
     public static Preview switchover(ClusterView now, @Nullable NodeView to) {
         Preview.Builder checks = new Preview.Builder();
         String leader = now.leader();
@@ -58,7 +62,11 @@ public final class Previews {
                 .build();
     }
 
-    /** @param found what answers at the address */
+    /**
+     * Previews the addition of a node.
+     *
+     * @param found what answers at the address
+     */
     public static Preview add(ClusterView now, PeerReport found) {
         Preview.Builder checks = new Preview.Builder();
         String name = found.member().name();

@@ -77,8 +77,9 @@ public record DatabaseList(List<Database> items) {
                 row -> all.computeIfAbsent(row.getString(1), database -> new LinkedHashMap<>())
                         .computeIfAbsent(row.getString(2), table -> new ArrayList<>())
                         .add(row.getString(3)),
-                "SELECT TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA NOT IN "
-                        + SYSTEM + " ORDER BY TABLE_SCHEMA, TABLE_NAME, ORDINAL_POSITION");
+                "SELECT TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME FROM information_schema.COLUMNS"
+                        + " WHERE TABLE_SCHEMA NOT IN " + SYSTEM
+                        + " ORDER BY TABLE_SCHEMA, TABLE_NAME, ORDINAL_POSITION");
         return all;
     }
 }

@@ -32,8 +32,7 @@ public interface SqlSession extends AutoCloseable {
      * @param node its name
      * @param role {@code leader} or {@code follower}; {@code branch} for a state of the past
      * @param seq the result holds at least all transactions up to this one; after a write, this one is the write's own
-     *     or
-     *     a later one
+     *     or a later one
      */
     record Origin(String node, String role, String seq) {}
 }

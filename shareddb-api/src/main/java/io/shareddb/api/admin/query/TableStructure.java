@@ -246,10 +246,12 @@ public record TableStructure(
                         ForeignKey::and),
                 "SELECT k.CONSTRAINT_NAME, k.COLUMN_NAME, k.REFERENCED_TABLE_SCHEMA, k.REFERENCED_TABLE_NAME,"
                         + " k.REFERENCED_COLUMN_NAME, r.DELETE_RULE, r.UPDATE_RULE"
-                        + " FROM information_schema.KEY_COLUMN_USAGE k JOIN information_schema.REFERENTIAL_CONSTRAINTS r"
+                        + " FROM information_schema.KEY_COLUMN_USAGE k"
+                        + " JOIN information_schema.REFERENTIAL_CONSTRAINTS r"
                         + " ON r.CONSTRAINT_SCHEMA = k.CONSTRAINT_SCHEMA AND r.CONSTRAINT_NAME = k.CONSTRAINT_NAME"
                         + " AND r.TABLE_NAME = k.TABLE_NAME"
-                        + " WHERE k.TABLE_SCHEMA = ? AND k.TABLE_NAME = ? AND r.CONSTRAINT_SCHEMA = ? AND r.TABLE_NAME = ?"
+                        + " WHERE k.TABLE_SCHEMA = ? AND k.TABLE_NAME = ?"
+                        + " AND r.CONSTRAINT_SCHEMA = ? AND r.TABLE_NAME = ?"
                         + " AND k.REFERENCED_TABLE_NAME IS NOT NULL ORDER BY k.CONSTRAINT_NAME, k.ORDINAL_POSITION",
                 database,
                 name,

@@ -73,7 +73,11 @@ public final class SecretStore {
                 secret.readBy());
     }
 
-    /** @param version 0 for the newest */
+    /**
+     * Decrypts one version of a secret, and records the read.
+     *
+     * @param version 0 for the newest
+     */
     public Optional<Value> find(String name, int version, String reader) {
         Optional<Version> found = records.find(name, version);
         if (found.isEmpty()) {

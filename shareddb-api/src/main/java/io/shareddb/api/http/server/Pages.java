@@ -33,8 +33,8 @@ final class Pages implements HttpHandler {
     /** Nothing inline, nothing from elsewhere: text from the database that became part of a page could do no harm. */
     private static final Map<HttpString, String> SECURITY = Map.of(
             new HttpString("Content-Security-Policy"),
-            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none';"
-                    + " form-action 'none'; frame-ancestors 'none'",
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
+                    + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
             new HttpString("X-Content-Type-Options"),
             "nosniff",
             new HttpString("Referrer-Policy"),
