@@ -1,7 +1,7 @@
 package io.shareddb.node.config;
 
-import io.shareddb.api.backup.BackupSettings;
-import io.shareddb.api.check.CheckSchedule;
+import io.shareddb.api.admin.backup.BackupSettings;
+import io.shareddb.api.admin.check.CheckSchedule;
 import io.shareddb.cluster.storage.StorageLimits;
 import java.nio.file.Path;
 import java.util.Map;

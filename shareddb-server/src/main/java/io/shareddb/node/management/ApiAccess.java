@@ -1,23 +1,24 @@
 package io.shareddb.node.management;
 
 import io.netty.util.NetUtil;
-import io.shareddb.api.access.AccessControl;
-import io.shareddb.api.access.ApiTokens;
-import io.shareddb.api.access.IdempotencyKeys;
-import io.shareddb.api.access.LocalToken;
-import io.shareddb.api.access.LoginEndpoints;
-import io.shareddb.api.access.TokenEndpoints;
-import io.shareddb.api.audit.AuditEndpoints;
-import io.shareddb.api.audit.AuditLog;
-import io.shareddb.api.audit.AuditWriter;
-import io.shareddb.api.data.SqlConnections;
-import io.shareddb.api.endpoint.EndpointGroup;
-import io.shareddb.api.endpoint.NodeRequests;
-import io.shareddb.api.management.ManagementAccess;
-import io.shareddb.api.monitoring.ClusterMonitor;
-import io.shareddb.api.secret.SecretEndpoints;
-import io.shareddb.api.secret.SecretStore;
-import io.shareddb.api.store.ClusterTables;
+import io.shareddb.api.admin.access.ApiTokens;
+import io.shareddb.api.admin.access.LocalToken;
+import io.shareddb.api.admin.audit.AuditLog;
+import io.shareddb.api.admin.audit.AuditWriter;
+import io.shareddb.api.admin.metadata.MetadataStore;
+import io.shareddb.api.admin.metadata.mysql.MySqlMetadataStore;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.query.SqlConnections;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.secret.SecretStore;
+import io.shareddb.api.http.auth.AccessControl;
+import io.shareddb.api.http.auth.IdempotencyKeys;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.server.ManagementAccess;
+import io.shareddb.api.v1.security.AuditEndpoints;
+import io.shareddb.api.v1.security.LoginEndpoints;
+import io.shareddb.api.v1.security.SecretEndpoints;
+import io.shareddb.api.v1.security.TokenEndpoints;
 import io.shareddb.cluster.member.ClusterSecret.Purpose;
 import io.shareddb.node.admin.EndpointAccounts;
 import io.shareddb.node.config.NodeConfig;
@@ -57,10 +58,11 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
         NodeTrust trust = node.trust();
         ClientAddresses clients = node.clients();
         NodeLayout layout = new NodeLayout(config.dataDirectory());
-        ClusterTables tables = cleanup.add("cluster tables", new ClusterTables(data));
-        ApiTokens tokens = new ApiTokens(tables, Clock.systemUTC());
-        SecretStore secrets = new SecretStore(tables, trust.sealer(Purpose.SECRET_STORE), Clock.systemUTC());
-        AuditLog audit = new AuditLog(tables, trust.sealer(Purpose.AUDIT_LOG));
+        MetadataStore metadata = cleanup.add("cluster tables", new MySqlMetadataStore(data));
+        ApiTokens tokens = new ApiTokens(metadata.tokens(), Clock.systemUTC());
+        SecretStore secrets =
+                new SecretStore(metadata.secrets(), trust.sealer(Purpose.SECRET_STORE), Clock.systemUTC());
+        AuditLog audit = new AuditLog(metadata.audit(), trust.sealer(Purpose.AUDIT_LOG));
         cleanup.add(
                         "secret rotation",
                         new SecretRotation(
@@ -72,7 +74,7 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                 LocalToken.make(layout.apiToken(), config.ports().ui()),
                 tokens,
                 trust.sealer(Purpose.BROWSER_SESSIONS),
-                tables,
+                metadata.logouts(),
                 new EndpointAccounts(data, () -> node.view().history().accountsSeq()));
 
         Predicate<String> readers = address -> config.access().secretsByAddress()
@@ -80,7 +82,8 @@ record ApiAccess(ManagementAccess access, List<EndpointGroup> endpoints) {
                         .filter(clients::allows)
                         .isPresent();
         AuditWriter writer = cleanup.add("audit log", new AuditWriter(audit, config.nodeName(), layout.auditSpool()));
-        IdempotencyKeys keys = new IdempotencyKeys(tables, trust.sealer(Purpose.IDEMPOTENCY_KEYS), Clock.systemUTC());
+        IdempotencyKeys keys = new IdempotencyKeys(
+                metadata.idempotencyKeys(), trust.sealer(Purpose.IDEMPOTENCY_KEYS), Clock.systemUTC());
         return new ApiAccess(
                 new ManagementAccess(
                         control,

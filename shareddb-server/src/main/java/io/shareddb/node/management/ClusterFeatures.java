@@ -1,19 +1,19 @@
 package io.shareddb.node.management;
 
-import io.shareddb.api.endpoint.EndpointGroup;
-import io.shareddb.api.endpoint.NodeRequests;
-import io.shareddb.api.management.ClusterEndpoints;
-import io.shareddb.api.management.ManagementService;
-import io.shareddb.api.management.NodeComparison;
-import io.shareddb.api.management.NodeDetails;
-import io.shareddb.api.management.NodeQuestions;
-import io.shareddb.api.management.OperationEndpoints;
-import io.shareddb.api.management.SettingsEndpoints;
-import io.shareddb.api.monitoring.ClusterMonitor;
-import io.shareddb.api.monitoring.MonitoringEndpoints;
-import io.shareddb.api.monitoring.NodeCounters;
-import io.shareddb.api.operation.OperationRegistry;
-import io.shareddb.api.settings.SettingsService;
+import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.cluster.NodeDetails;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.monitor.NodeCounters;
+import io.shareddb.api.admin.operation.OperationRegistry;
+import io.shareddb.api.admin.remote.NodeRequests;
+import io.shareddb.api.admin.settings.SettingsService;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.v1.cluster.ClusterEndpoints;
+import io.shareddb.api.v1.cluster.MonitoringEndpoints;
+import io.shareddb.api.v1.cluster.NodeComparison;
+import io.shareddb.api.v1.cluster.NodeQuestions;
+import io.shareddb.api.v1.cluster.OperationEndpoints;
+import io.shareddb.api.v1.cluster.SettingsEndpoints;
 import io.shareddb.node.layout.NodeLayout;
 import io.shareddb.node.lifecycle.Cleanup;
 import java.time.Clock;
@@ -24,10 +24,12 @@ import java.util.Optional;
  * What the management API tells of the cluster, and does with it. Thread-safe.
  *
  * @param monitor watches from its start on
+ * @param registry runs the operations of this node
  * @param operations where anybody can start something long
  * @param groups of endpoints
  */
-record ClusterFeatures(ClusterMonitor monitor, OperationEndpoints operations, List<EndpointGroup> groups) {
+record ClusterFeatures(
+        ClusterMonitor monitor, OperationRegistry registry, OperationEndpoints operations, List<EndpointGroup> groups) {
     ClusterFeatures {
         groups = List.copyOf(groups);
     }
@@ -60,6 +62,7 @@ record ClusterFeatures(ClusterMonitor monitor, OperationEndpoints operations, Li
         NodeQuestions questions = new NodeQuestions(nodes, monitor);
         return new ClusterFeatures(
                 monitor,
+                running,
                 operations,
                 List.of(
                         new ClusterEndpoints(

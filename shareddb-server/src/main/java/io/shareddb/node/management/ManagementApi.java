@@ -1,27 +1,28 @@
 package io.shareddb.node.management;
 
-import io.shareddb.api.audit.AuditWriter;
-import io.shareddb.api.backup.BackupFeature;
-import io.shareddb.api.changes.ChangeEndpoints;
-import io.shareddb.api.check.CheckEndpoints;
-import io.shareddb.api.check.CheckTimer;
-import io.shareddb.api.check.SelfCheck;
-import io.shareddb.api.cluster.HttpPeerClient;
+import io.shareddb.api.admin.audit.AuditWriter;
+import io.shareddb.api.admin.backup.BackupFeature;
+import io.shareddb.api.admin.check.CheckTimer;
+import io.shareddb.api.admin.check.SelfCheck;
+import io.shareddb.api.admin.cluster.ManagementService;
+import io.shareddb.api.admin.cluster.NodeDetails;
+import io.shareddb.api.admin.cluster.TimingsSource;
+import io.shareddb.api.admin.monitor.ClusterMonitor;
+import io.shareddb.api.admin.query.SqlConnections;
+import io.shareddb.api.admin.remote.NodeRequests;
 import io.shareddb.api.compat.OriginalBackupEndpoints;
 import io.shareddb.api.compat.OriginalEndpoints;
-import io.shareddb.api.data.DataEndpoints;
-import io.shareddb.api.data.SqlConnections;
-import io.shareddb.api.diagnostics.DiagnosticsEndpoints;
-import io.shareddb.api.endpoint.EndpointGroup;
-import io.shareddb.api.endpoint.NodeRequests;
-import io.shareddb.api.history.HistoryEndpoints;
-import io.shareddb.api.history.OriginEndpoints;
-import io.shareddb.api.history.OutcomeEndpoints;
-import io.shareddb.api.management.ManagementServer;
-import io.shareddb.api.management.ManagementService;
-import io.shareddb.api.management.NodeDetails;
-import io.shareddb.api.management.TimingsSource;
-import io.shareddb.api.monitoring.ClusterMonitor;
+import io.shareddb.api.http.endpoint.EndpointGroup;
+import io.shareddb.api.http.server.ManagementServer;
+import io.shareddb.api.peer.HttpPeerClient;
+import io.shareddb.api.v1.backup.BackupRoutes;
+import io.shareddb.api.v1.cluster.CheckEndpoints;
+import io.shareddb.api.v1.cluster.DiagnosticsEndpoints;
+import io.shareddb.api.v1.data.DataEndpoints;
+import io.shareddb.api.v1.history.ChangeEndpoints;
+import io.shareddb.api.v1.history.HistoryEndpoints;
+import io.shareddb.api.v1.history.OriginEndpoints;
+import io.shareddb.api.v1.history.OutcomeEndpoints;
 import io.shareddb.cluster.member.Member;
 import io.shareddb.engine.role.NodeState;
 import io.shareddb.log.NodeId;
@@ -146,14 +147,11 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
         features.add(new DiagnosticsEndpoints(Diagnostics.of(node.layout(), node.config())));
         BackupFeature backups = cleanup.add(
                 "backups",
-                new BackupFeature(
-                        new NodeBackups(node, data),
-                        cluster.monitor(),
-                        nodes,
-                        cluster.operations(),
-                        EndpointGroup.find(features, "PATCH", "/v1/settings")));
-        features.addAll(backups.endpoints());
-        features.add(new OriginalBackupEndpoints(backups.endpoints()));
+                new BackupFeature(new NodeBackups(node, data), cluster.monitor(), nodes, cluster.registry()));
+        List<EndpointGroup> backupEndpoints =
+                BackupRoutes.of(backups, cluster.operations(), EndpointGroup.find(features, "PATCH", "/v1/settings"));
+        features.addAll(backupEndpoints);
+        features.add(new OriginalBackupEndpoints(backupEndpoints));
         features.add(new DataEndpoints(data, backups::at));
         features.addAll(history(node, nodes, data));
         features.add(new ChangeEndpoints(
@@ -220,7 +218,7 @@ public record ManagementApi(ManagementServer server, ClusterMonitor monitor, Aud
                 clock);
         cleanup.add(
                 "self-check",
-                new CheckTimer(check, () -> node.config().check(), cluster.monitor(), cluster.operations(), clock));
+                new CheckTimer(check, () -> node.config().check(), cluster.monitor(), cluster.registry(), clock));
         return new CheckEndpoints(check, cluster.operations(), nodes);
     }
 }

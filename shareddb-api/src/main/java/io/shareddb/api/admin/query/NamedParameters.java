@@ -1,0 +1,94 @@
+package io.shareddb.api.admin.query;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.shareddb.api.admin.Problem;
+import io.shareddb.api.admin.ProblemException;
+import io.shareddb.engine.mysql.sql.SqlTokens;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+
+/**
+ * A statement with a {@code ?} for each value. Immutable.
+ *
+ * @param sql for the driver
+ * @param names of the values, for people
+ * @param values in order
+ */
+record NamedParameters(String sql, List<String> names, List<JsonNode> values) {
+    /**
+     * Puts a {@code ?} where {@code sql} has a {@code :name}; one for each element where the value is an array, as
+     * {@code IN (:ids)} needs it. Text in quotes and comments stays as it is.
+     *
+     * @param parameters an object by name, or an array for a statement that has its {@code ?} already
+     */
+    static NamedParameters of(String sql, JsonNode parameters) {
+        List<String> names = new ArrayList<>();
+        List<JsonNode> values = new ArrayList<>();
+        if (parameters.isArray()) {
+            for (JsonNode value : parameters) {
+                names.add("parameter " + (names.size() + 1));
+                values.add(value);
+            }
+            return new NamedParameters(sql, names, values);
+        }
+        StringBuilder text = new StringBuilder(sql.length());
+        int copied = 0;
+        SqlTokens tokens = new SqlTokens(sql, true);
+        while (tokens.advanceWithComments() != SqlTokens.Kind.END) {
+            tokens.skipExecutableComment();
+            int colon = tokens.begin();
+            if (tokens.isSymbol(':') && isName(sql, colon)) {
+                int end = colon + 1;
+                while (end < sql.length() && isWord(sql.charAt(end))) {
+                    end++;
+                }
+                text.append(sql, copied, colon)
+                        .append(places(sql.substring(colon + 1, end), parameters, names, values));
+                copied = end;
+            }
+        }
+        return new NamedParameters(text.append(sql, copied, sql.length()).toString(), names, values);
+    }
+
+    private static String places(String name, JsonNode parameters, List<String> names, List<JsonNode> values) {
+        JsonNode value = parameters.get(name);
+        if (value == null) {
+            throw new ProblemException(new Problem(
+                    400,
+                    "no-parameter",
+                    "The parameter " + name + " has no value",
+                    "the statement uses :" + name + ", but \"parameters\" does not define it"));
+        }
+        StringJoiner places = new StringJoiner(", ");
+        for (JsonNode one : value.isArray() ? value : List.of(value)) {
+            names.add(name);
+            values.add(one);
+            places.add("?");
+        }
+        if (places.length() == 0) {
+            throw new ProblemException(Problem.badRequest(name + ": [] (expected: at least one value)"));
+        }
+        return places.toString();
+    }
+
+    private static boolean isName(String sql, int at) {
+        return at + 1 < sql.length()
+                && isWord(sql.charAt(at + 1))
+                && !Character.isDigit(sql.charAt(at + 1))
+                && (at == 0 || (sql.charAt(at - 1) != ':' && !isWord(sql.charAt(at - 1))));
+    }
+
+    private static boolean isWord(char c) {
+        return Character.isLetterOrDigit(c) || c == '_';
+    }
+
+    /** Gives a statement of {@link #sql} its values. */
+    void bind(PreparedStatement statement) throws SQLException {
+        for (int i = 0; i < values.size(); i++) {
+            Values.bind(statement, i + 1, names.get(i), ColumnForm.TEXT, values.get(i));
+        }
+    }
+}
