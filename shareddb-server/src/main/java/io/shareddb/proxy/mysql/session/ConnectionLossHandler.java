@@ -1,6 +1,8 @@
 package io.shareddb.proxy.mysql.session;
 
 import io.shareddb.proxy.config.ProxyMetrics;
+import io.shareddb.proxy.core.FailurePolicy;
+import io.shareddb.proxy.core.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.sql.Statement.Kind;
@@ -113,13 +115,8 @@ final class ConnectionLossHandler {
                 metrics.lostWithEngine.increment();
             }
         }
-        if (session.isKilled()) {
-            tell(open, Outcome.KILLED);
-        } else if (isWriter && mayCommit(open.request(), inTransaction)) {
-            tell(open, Outcome.UNKNOWN);
-        } else {
-            tell(open, isWriter && inTransaction ? Outcome.ROLLED_BACK : Outcome.CONNECTION_LOST);
-        }
+        boolean mayCommit = mayCommit(open.request(), inTransaction);
+        tell(open, FailurePolicy.onConnectionLost(session.isKilled(), isWriter, inTransaction, mayCommit));
     }
 
     /** An engine ended while it executed {@code request}. */
@@ -132,36 +129,15 @@ final class ConnectionLossHandler {
                 || request.statement().mayCommit(inTransaction);
     }
 
-    /**
-     * Whether {@code backend} executes what neither writes nor belongs to a transaction: its answer is right although
-     * another node leads meanwhile.
-     */
-    boolean mayFinish(Backend backend) {
+    /** Returns the treatment of {@code backend}, which leads to a former leader. */
+    FailurePolicy.Drain drain(Backend backend) {
         InFlightCommand open = session.inFlight();
+        if (open == null || open.backend() != backend || open.isHeld()) {
+            return FailurePolicy.Drain.CLOSE;
+        }
         boolean inTransaction = session.state().inTransaction();
-        return open != null
-                && open.backend() == backend
-                && !open.isHeld()
-                && !inTransaction
-                && !mayCommit(open.request(), false);
-    }
-
-    /** Tells whether closing {@code backend} now would leave the outcome of its command unknown. */
-    boolean wouldBeUnknown(Backend backend) {
-        InFlightCommand open = session.inFlight();
-        return open != null
-                && open.backend() == backend
-                && !open.isHeld()
-                && mayCommit(open.request(), session.state().inTransaction());
-    }
-
-    /** What is known of a command that was under way. */
-    enum Outcome {
-        KILLED,
-        UNKNOWN,
-        ROLLED_BACK,
-        /** There was nothing to commit or to roll back. */
-        CONNECTION_LOST
+        return FailurePolicy.onLeaderChange(
+                !backend.route().local(), inTransaction, mayCommit(open.request(), inTransaction));
     }
 
     /** Ends the command of {@code open}, which is no longer the session's command in flight. */

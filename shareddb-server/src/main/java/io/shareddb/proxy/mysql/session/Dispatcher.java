@@ -67,7 +67,7 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         this.context = session.context();
         this.links = links;
         this.loop = session.channel().eventLoop();
-        this.choice = new LinkChoice(context, links);
+        this.choice = new LinkChoice(session);
         this.opener = new LinkOpener(context, session.channel(), links, session, this);
         this.wait = new LeaderWait(loop, context.metrics().waitingForLeader, this);
         this.reads = new ReadWait(context, loop, this::stepped);
@@ -98,9 +98,8 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
             session.fail(ProxyErrors.rolledBack()); // a cursor, or long data, went with the connection
             return;
         }
-        ConnectionRole link = only == null
-                ? choice.choose(view, request, session.state(), session.isPeer())
-                : only.route().link();
+        ConnectionRole link =
+                only == null ? choice.choose(view, request) : only.route().link();
         Backend backend = link == null ? null : withoutDroppedDatabase(links.at(link));
         if (link == null) {
             if (session.isPeer() && !view.switching()) {
@@ -319,15 +318,14 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
     /** Closes connections that no longer fit the role. The former leader may first answer the command in flight. */
     private void closeUnfit(RoleView view) {
         links.unfitWriter(view).ifPresent(writer -> {
-            boolean remote = !writer.route().local();
-            if (session.losses().mayFinish(writer)) {
-                if (remote) {
-                    giveUpLater(writer, context.config().times().leaderWait());
+            switch (session.losses().drain(writer)) {
+                case FINISH -> {
+                    if (!writer.route().local()) {
+                        giveUpLater(writer, context.config().times().leaderWait());
+                    }
                 }
-            } else if (remote && session.losses().wouldBeUnknown(writer)) {
-                giveUpLater(writer, FORMER_LEADER_GRACE);
-            } else {
-                session.losses().lose(writer);
+                case AWAIT_OUTCOME -> giveUpLater(writer, FORMER_LEADER_GRACE);
+                case CLOSE -> session.losses().lose(writer);
             }
         });
         links.closeUnfitReader(view);

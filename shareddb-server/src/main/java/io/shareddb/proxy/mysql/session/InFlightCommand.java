@@ -9,6 +9,8 @@ import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.packet.SessionChange;
 import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.proxy.core.CommitPolicy;
+import io.shareddb.proxy.core.FailurePolicy.Outcome;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.cluster.CommitResolution;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -210,18 +213,23 @@ final class InFlightCommand implements ResponseStream.Sink {
 
     /** False if the OK has to wait until the log has {@code committed}. */
     private boolean passesGate(@Nullable String committed, long seq) {
-        if (committed == null || backend.route().link() != ConnectionRole.WRITER) {
+        Backend.Route route = backend.route();
+        CommitPolicy.Check check =
+                CommitPolicy.onSuccess(committed != null, route.link() == ConnectionRole.WRITER, route.local());
+        if (check == CommitPolicy.Check.NONE) {
             return true;
         }
+        String gtid = Objects.requireNonNull(committed);
         commits = true;
-        session.state().committed(committed);
+        session.state().committed(gtid);
         if (seq > 0) {
             session.state().committedIn(seq);
         }
-        if (backend.route().local()) {
-            session.countAsWriter();
+        if (check == CommitPolicy.Check.DONE_BY_LEADER) {
+            return true;
         }
-        return !backend.route().local() || isCommitted(committed);
+        session.countAsWriter();
+        return isCommitted(gtid);
     }
 
     /** What was set is told to be set when it is so for the cluster, and not before. */
@@ -242,12 +250,8 @@ final class InFlightCommand implements ResponseStream.Sink {
                                 "global variables were set, but are not yet stored for all engines: {}",
                                 FailureText.of(failure));
                     }
-                    if (failure == null || session.context().cluster().role().writable()) { // it tries again
-                        stream.release();
-                        session.flush();
-                    } else {
-                        session.losses().end(this, ConnectionLossHandler.Outcome.UNKNOWN);
-                    }
+                    boolean leads = session.context().cluster().role().writable();
+                    take(CommitPolicy.onVariablesStored(failure == null, leads));
                 }));
     }
 
@@ -353,16 +357,23 @@ final class InFlightCommand implements ResponseStream.Sink {
         if (session.inFlight() != this || resolving) {
             return; // the client has gone, or the connection has
         }
-        if (committed && records) {
-            held = null;
-            recordVariables();
-        } else if (committed) {
-            held = null;
-            backend.channel().config().setAutoRead(true);
-            stream.release();
-            session.flush();
-        } else {
-            resolve();
+        take(CommitPolicy.onLogAnswer(committed, records));
+    }
+
+    private void take(CommitPolicy.Step step) {
+        switch (step) {
+            case RELEASE -> {
+                held = null;
+                backend.channel().config().setAutoRead(true);
+                stream.release();
+                session.flush();
+            }
+            case STORE_VARIABLES -> {
+                held = null;
+                recordVariables();
+            }
+            case RESOLVE -> resolve();
+            case REPORT_UNKNOWN -> session.losses().end(this, Outcome.UNKNOWN);
         }
     }
 
@@ -399,11 +410,11 @@ final class InFlightCommand implements ResponseStream.Sink {
                 stream.release();
                 session.flush();
                 if (session.inFlight() == this) { // there was more to come, and it will not
-                    session.losses().end(this, ConnectionLossHandler.Outcome.UNKNOWN);
+                    session.losses().end(this, Outcome.UNKNOWN);
                 }
             }
-            case DROPPED -> session.losses().end(this, ConnectionLossHandler.Outcome.ROLLED_BACK);
-            case UNKNOWN -> session.losses().end(this, ConnectionLossHandler.Outcome.UNKNOWN);
+            case DROPPED -> session.losses().end(this, Outcome.ROLLED_BACK);
+            case UNKNOWN -> session.losses().end(this, Outcome.UNKNOWN);
         }
     }
 

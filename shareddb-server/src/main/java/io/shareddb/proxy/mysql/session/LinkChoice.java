@@ -1,50 +1,84 @@
 package io.shareddb.proxy.mysql.session;
 
 import io.shareddb.cluster.role.RoleView;
+import io.shareddb.proxy.core.Router;
 import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import io.shareddb.proxy.mysql.sql.Statement.Target;
-import io.shareddb.proxy.mysql.state.SessionConnections;
-import io.shareddb.proxy.mysql.state.SessionState;
 import org.jspecify.annotations.Nullable;
 
-/** Which of a session's connections may execute a command. Event loop only; changes nothing. */
-final class LinkChoice {
-    private final ProxyContext context;
-    private final SessionConnections links;
+/** Describes a session and its command to the {@link Router}. Event loop only; changes nothing. */
+final class LinkChoice implements Router.Facts {
+    private final ProxySession session;
 
-    LinkChoice(ProxyContext context, SessionConnections links) {
-        this.context = context;
-        this.links = links;
+    LinkChoice(ProxySession session) {
+        this.session = session;
     }
 
-    /** The connection for {@code request}, which need not be open; null while there can be none. */
+    /** Returns the connection for {@code request}, which need not be open; null if the command has to wait. */
     @Nullable
-    ConnectionRole choose(RoleView view, Request request, SessionState state, boolean peer) {
-        if (view.writable() && view.switching() && !state.inTransaction()) {
-            return null; // what is under way is finished, nothing begins
-        }
-        if (view.writable()) {
-            return links.at(ConnectionRole.WRITER) != null || engineRuns() ? ConnectionRole.WRITER : null;
-        }
-        if (peer) {
-            return null; // never on to a third node
-        }
-        boolean local = !request.forLeader() && !request.large() && !state.tied() && view.readable();
-        if (local && (links.at(ConnectionRole.READER) != null || engineRuns())) {
-            Target target = request.statement().target();
-            if (target == Target.ANY
-                    || target == Target.NO_TABLES
-                    || (target == Target.LAST && state.lastLink() != ConnectionRole.WRITER)) {
-                return ConnectionRole.READER;
-            }
-        }
-        boolean leaderKnown = links.at(ConnectionRole.WRITER) != null
-                || context.cluster().leaderEndpoint().isPresent();
-        return leaderKnown ? ConnectionRole.WRITER : null;
+    ConnectionRole choose(RoleView view, Request request) {
+        return switch (Router.route(role(view), need(request), this)) {
+            case LOCAL -> ConnectionRole.READER;
+            case LEADER -> ConnectionRole.WRITER;
+            case WAIT -> null;
+        };
     }
 
-    /** Asked only when there is no connection yet: that is many statements less. */
-    private boolean engineRuns() {
-        return context.engine().now().isPresent();
+    private static Router.Role role(RoleView view) {
+        if (view.writable()) {
+            return view.switching() ? Router.Role.SWITCHING : Router.Role.LEADER;
+        }
+        return view.readable() ? Router.Role.FOLLOWER : Router.Role.UNREADABLE;
+    }
+
+    private static Router.Need need(Request request) {
+        if (request.forLeader() || request.large()) {
+            return Router.Need.LEADER;
+        }
+        Target target = request.statement().target();
+        if (target == Target.ANY || target == Target.NO_TABLES) {
+            return Router.Need.ANY_ENGINE;
+        }
+        return target == Target.LAST ? Router.Need.LAST_ENGINE : Router.Need.LEADER;
+    }
+
+    @Override
+    public boolean isPeer() {
+        return session.isPeer();
+    }
+
+    @Override
+    public boolean inTransaction() {
+        return session.state().inTransaction();
+    }
+
+    @Override
+    public boolean isPinned() {
+        return session.state().tied();
+    }
+
+    @Override
+    public boolean lastUsedLeader() {
+        return session.state().lastLink() == ConnectionRole.WRITER;
+    }
+
+    @Override
+    public boolean hasLeaderConnection() {
+        return session.links().at(ConnectionRole.WRITER) != null;
+    }
+
+    @Override
+    public boolean hasLocalConnection() {
+        return session.links().at(ConnectionRole.READER) != null;
+    }
+
+    @Override
+    public boolean engineRuns() {
+        return session.context().engine().now().isPresent();
+    }
+
+    @Override
+    public boolean knowsLeader() {
+        return session.context().cluster().leaderEndpoint().isPresent();
     }
 }

@@ -1,0 +1,48 @@
+package io.shareddb.proxy.core;
+
+/** Decides the fate of a command whose connection is lost, or leads to a former leader. Stateless. */
+public final class FailurePolicy {
+    /** The result that the client is told when its command gets no answer. */
+    public enum Outcome {
+        KILLED,
+        /** The command may have committed. */
+        UNKNOWN,
+        ROLLED_BACK,
+        /** There was nothing to commit or to roll back. */
+        CONNECTION_LOST
+    }
+
+    /** The treatment of a connection to a former leader. */
+    public enum Drain {
+        CLOSE,
+        /** The command neither writes nor belongs to a transaction, so its answer is still valid. */
+        FINISH,
+        /** The former leader gets a short time to report whether it executed the write. */
+        AWAIT_OUTCOME
+    }
+
+    private FailurePolicy() {}
+
+    /** Returns the outcome of a command that was sent on a connection that is now lost. It is never retried. */
+    public static Outcome onConnectionLost(boolean killed, boolean atLeader, boolean inTransaction, boolean mayCommit) {
+        if (killed) {
+            return Outcome.KILLED;
+        }
+        if (atLeader && mayCommit) {
+            return Outcome.UNKNOWN;
+        }
+        return atLeader && inTransaction ? Outcome.ROLLED_BACK : Outcome.CONNECTION_LOST;
+    }
+
+    /**
+     * Returns the treatment of a former leader's connection on which a command awaits its answer.
+     *
+     * @param remote whether the former leader is another node
+     */
+    public static Drain onLeaderChange(boolean remote, boolean inTransaction, boolean mayCommit) {
+        if (mayCommit) {
+            return remote ? Drain.AWAIT_OUTCOME : Drain.CLOSE;
+        }
+        return inTransaction ? Drain.CLOSE : Drain.FINISH;
+    }
+}

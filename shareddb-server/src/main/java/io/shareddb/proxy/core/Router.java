@@ -1,0 +1,80 @@
+package io.shareddb.proxy.core;
+
+/** Decides whether a command runs on this node's engine, runs on the leader, or waits. Stateless. */
+public final class Router {
+    /** The role of this node. */
+    public enum Role {
+        LEADER,
+        /** The node still leads, but a switchover has begun. */
+        SWITCHING,
+        FOLLOWER,
+        /** The node does not lead, and its engine serves no reads. */
+        UNREADABLE
+    }
+
+    /** The engines that can execute a command. */
+    public enum Need {
+        ANY_ENGINE,
+        /** The command refers to the previous statement, such as its warnings. */
+        LAST_ENGINE,
+        LEADER
+    }
+
+    /** The destination of a command. */
+    public enum Route {
+        /** The read-only connection to this follower's engine. */
+        LOCAL,
+        /** The connection to the leader's engine, which may be on this node. */
+        LEADER,
+        /** No engine can execute the command now. */
+        WAIT
+    }
+
+    /** The facts about a session and its connections. The router reads only those that it needs. */
+    public interface Facts {
+        /** Tells whether the client is another node's proxy. */
+        boolean isPeer();
+
+        boolean inTransaction();
+
+        /** Tells whether the session has state that exists only on the leader's engine. */
+        boolean isPinned();
+
+        boolean lastUsedLeader();
+
+        boolean hasLeaderConnection();
+
+        boolean hasLocalConnection();
+
+        /** Tells whether this node's engine runs. This is costly, so the router asks only if it lacks a connection. */
+        boolean engineRuns();
+
+        boolean knowsLeader();
+    }
+
+    private Router() {}
+
+    /** Returns the destination of a command. The connection to it need not be open yet. */
+    public static Route route(Role role, Need need, Facts session) {
+        if (role == Role.SWITCHING && !session.inTransaction()) {
+            return Route.WAIT; // open transactions may finish, but no new one begins
+        }
+        if (role == Role.LEADER || role == Role.SWITCHING) {
+            return session.hasLeaderConnection() || session.engineRuns() ? Route.LEADER : Route.WAIT;
+        }
+        if (session.isPeer()) {
+            return Route.WAIT; // a command is never forwarded twice
+        }
+        if (role == Role.FOLLOWER
+                && allowsFollower(need, session)
+                && (session.hasLocalConnection() || session.engineRuns())) {
+            return Route.LOCAL;
+        }
+        return session.hasLeaderConnection() || session.knowsLeader() ? Route.LEADER : Route.WAIT;
+    }
+
+    private static boolean allowsFollower(Need need, Facts session) {
+        return (need == Need.ANY_ENGINE || (need == Need.LAST_ENGINE && !session.lastUsedLeader()))
+                && !session.isPinned();
+    }
+}

@@ -1,0 +1,5 @@
+/** The proxy's decisions and limits that do not depend on a wire protocol. No class here does I/O. */
+@NullMarked
+package io.shareddb.proxy.core;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,75 @@
+package io.shareddb.proxy.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RouterTest {
+    @ParameterizedTest
+    @CsvSource({
+        "LEADER, ANY_ENGINE, engine, LEADER",
+        "LEADER, LEADER, writer peer, LEADER",
+        "LEADER, ANY_ENGINE, reader leader, WAIT",
+        "SWITCHING, ANY_ENGINE, writer engine, WAIT",
+        "SWITCHING, LEADER, writer transaction, LEADER",
+        "FOLLOWER, ANY_ENGINE, engine leader, LOCAL",
+        "FOLLOWER, ANY_ENGINE, reader last, LOCAL",
+        "FOLLOWER, ANY_ENGINE, leader, LEADER",
+        "FOLLOWER, ANY_ENGINE, engine leader pinned, LEADER",
+        "FOLLOWER, ANY_ENGINE, engine leader peer, WAIT",
+        "FOLLOWER, LAST_ENGINE, engine leader, LOCAL",
+        "FOLLOWER, LAST_ENGINE, engine leader last, LEADER",
+        "FOLLOWER, LEADER, engine writer, LEADER",
+        "FOLLOWER, LEADER, engine reader, WAIT",
+        "UNREADABLE, ANY_ENGINE, engine reader leader, LEADER",
+        "UNREADABLE, ANY_ENGINE, engine reader, WAIT"
+    })
+    void routes(Router.Role role, Router.Need need, String facts, Router.Route expected) {
+        assertThat(Router.route(role, need, new Given(List.of(facts.split(" ")))))
+                .isEqualTo(expected);
+    }
+
+    private record Given(List<String> facts) implements Router.Facts {
+        @Override
+        public boolean isPeer() {
+            return facts.contains("peer");
+        }
+
+        @Override
+        public boolean inTransaction() {
+            return facts.contains("transaction");
+        }
+
+        @Override
+        public boolean isPinned() {
+            return facts.contains("pinned");
+        }
+
+        @Override
+        public boolean lastUsedLeader() {
+            return facts.contains("last");
+        }
+
+        @Override
+        public boolean hasLeaderConnection() {
+            return facts.contains("writer");
+        }
+
+        @Override
+        public boolean hasLocalConnection() {
+            return facts.contains("reader");
+        }
+
+        @Override
+        public boolean engineRuns() {
+            return facts.contains("engine");
+        }
+
+        @Override
+        public boolean knowsLeader() {
+            return facts.contains("leader");
+        }
+    }
+}
