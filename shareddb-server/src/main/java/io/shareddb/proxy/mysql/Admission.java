@@ -79,15 +79,15 @@ final class Admission implements Authenticator {
             });
             return;
         }
-        ProxySession opened = new ProxySession(
-                context, context.sessions().nextId(context.cluster().nodeNumber()), channel);
+        long id = context.sessions().nextId(context.cluster().nodeNumber());
+        ProxySession opened = new ProxySession(context, id, channel);
         session = opened;
-        context.sessions().add(opened, stranger);
+        context.sessions().add(opened.handle(), stranger);
         channel.closeFuture().addListener(closed -> opened.channelClosed());
         String version = context.engine().last().map(LocalEngine::version).orElse(UNKNOWN_VERSION);
         ServerLoginConfig config = new ServerLoginConfig(
                 version,
-                opened.id(),
+                id,
                 ClientCapabilities.offered(version.contains("MariaDB")),
                 io.shareddb.protocol.capability.Collation.UTF8MB4_GENERAL_CI,
                 ServerStatus.AUTOCOMMIT,

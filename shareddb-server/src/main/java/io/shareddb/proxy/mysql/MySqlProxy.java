@@ -28,8 +28,8 @@ import io.shareddb.proxy.mysql.session.CrashSuspects;
 import io.shareddb.proxy.mysql.session.IdleWatch;
 import io.shareddb.proxy.mysql.session.NodeMemory;
 import io.shareddb.proxy.mysql.session.ProxyContext;
-import io.shareddb.proxy.mysql.session.ProxySession;
 import io.shareddb.proxy.mysql.session.ReadProgress;
+import io.shareddb.proxy.mysql.session.SessionHandle;
 import io.shareddb.proxy.mysql.session.SessionMonitor;
 import io.shareddb.proxy.mysql.session.SessionRegistry;
 import io.shareddb.proxy.mysql.session.WorkCount;
@@ -215,10 +215,8 @@ public final class MySqlProxy implements AutoCloseable {
         if (!view.readable()) {
             context.progress().engineLost();
         }
-        for (ProxySession session : context.sessions().all()) {
-            session.channel()
-                    .eventLoop()
-                    .execute(() -> session.roleChanged(context.cluster().role()));
+        for (SessionHandle session : context.sessions().all()) {
+            session.eventLoop().execute(session::roleChanged);
         }
     }
 
@@ -298,8 +296,8 @@ public final class MySqlProxy implements AutoCloseable {
     public void close() {
         registration.close();
         stopListening().ifPresent(open -> open.close().awaitUninterruptibly());
-        for (ProxySession session : context.sessions().all()) {
-            session.channel().eventLoop().execute(session::shutDown);
+        for (SessionHandle session : context.sessions().all()) {
+            session.eventLoop().execute(session::shutDown);
         }
         awaitSessions();
         loops.shutdownGracefully(50, Duration.ofSeconds(5).toMillis(), TimeUnit.MILLISECONDS)

@@ -41,10 +41,13 @@ final class BinlogCommands {
     private static final ErrPacket TOO_MANY = new ErrPacket(
             1040, "08004", "Too many connections: this node has " + BinlogReaders.MAX + " binlog readers");
 
-    private final ProxySession session;
+    private final Session session;
     private final ClusterAccess cluster;
+    private final Runnable beginDump;
 
-    BinlogCommands(ProxySession session) {
+    /** @param beginDump resets the session and gives its channel to the dump */
+    BinlogCommands(Session session, Runnable beginDump) {
+        this.beginDump = beginDump;
         this.session = session;
         this.cluster = session.context().cluster();
     }
@@ -56,18 +59,18 @@ final class BinlogCommands {
             command = Command.read(
                     packet.skipBytes(Packets.HEADER_BYTES), session.capabilities(), StandardCharsets.UTF_8);
         } catch (MalformedPacketException | IllegalArgumentException e) {
-            session.reply(ProtocolErrors.malformed("replication command"));
+            session.client().reply(ProtocolErrors.malformed("replication command"));
             return;
         } finally {
             packet.release();
         }
         withPrivileges(granted -> {
             if (granted.isEmpty()) {
-                session.reply(UNAVAILABLE);
+                session.client().reply(UNAVAILABLE);
             } else if (!granted.get().contains(READS_BINLOG)) {
-                session.reply(DENIED);
+                session.client().reply(DENIED);
             } else if (command instanceof ComRegisterReplica) {
-                session.reply(OkPacket.of(session.state().lastStatus()));
+                session.client().reply(OkPacket.of(session.state().lastStatus()));
             } else {
                 dump(command, granted.get().contains(SEES_ACCOUNTS));
             }
@@ -80,18 +83,18 @@ final class BinlogCommands {
         Optional<LogArchive> archive = cluster.archive();
         Optional<LocalEngine> engine = session.context().engine().last();
         if (unsupported.isPresent()) {
-            session.reply(new ErrPacket(1236, "HY000", unsupported.get()));
+            session.client().reply(new ErrPacket(1236, "HY000", unsupported.get()));
             return;
         }
         if (archive.isEmpty() || engine.isEmpty() || cluster.refusesReads().isPresent()) {
-            session.reply(UNAVAILABLE);
+            session.client().reply(UNAVAILABLE);
             return;
         }
         ReaderRequest request = settings.request(command);
         ReaderDump dump =
                 new ReaderDump(archive.get(), engine.get().family().relay(), session.channel(), request, accounts);
         if (!session.context().binlogReaders().start(dump)) {
-            session.reply(TOO_MANY);
+            session.client().reply(TOO_MANY);
             return;
         }
         log.info(
@@ -100,7 +103,7 @@ final class BinlogCommands {
                 session.account().map(Accounts.Account::user).orElse(""),
                 session.channel().remoteAddress(),
                 request.serverId());
-        session.beginDump();
+        beginDump.run();
         watch(accounts ? Set.of(READS_BINLOG, SEES_ACCOUNTS) : Set.of(READS_BINLOG), 0);
     }
 

@@ -13,6 +13,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** Answers questions about the binlog for the one that readers get from the log. Event loop only. */
@@ -20,11 +22,11 @@ final class BinlogStatements {
     private static final Set<String> MONITORS = Set.of("REPLICATION CLIENT", "BINLOG MONITOR", "SUPER");
     private static final String START = String.valueOf(BinlogFile.START);
 
-    private final ProxySession session;
+    private final Session session;
     private final ProxyContext context;
     private final boolean mySql;
 
-    BinlogStatements(ProxySession session) {
+    BinlogStatements(Session session) {
         this.session = session;
         this.context = session.context();
         this.mySql = context.engine()
@@ -33,17 +35,16 @@ final class BinlogStatements {
                 .isPresent();
     }
 
-    /** @param forward sends the statement on its usual way, if it is not answered here */
-    void execute(BinlogStatement statement, Runnable forward) {
+    /** Completes on the event loop with the answer; empty if an engine has to execute the statement. */
+    CompletionStage<Optional<Reply>> execute(BinlogStatement statement) {
         if (statement instanceof BinlogStatement.Settings settings) {
             session.state().binlog(session.state().binlog().with(settings));
         }
         Optional<LogArchive> archive = context.cluster().archive();
         if (!(statement instanceof Question question) || archive.isEmpty() || !isForThisNode(question)) {
-            forward.run();
-            return;
+            return CompletableFuture.completedFuture(Optional.empty());
         }
-        context.accounts()
+        return context.accounts()
                 .privileges(session.account().orElseThrow())
                 .thenApplyAsync(
                         granted -> Collections.disjoint(granted, MONITORS)
@@ -52,13 +53,9 @@ final class BinlogStatements {
                                 : Optional.of(answer(question, archive.get())),
                         context.binlogReaders().lookups())
                 .exceptionally(failure -> Optional.empty())
-                .thenAcceptAsync(
-                        answer -> answer.ifPresentOrElse(this::reply, forward),
+                .thenApplyAsync(
+                        answer -> answer.map(Reply.Result::new),
                         session.channel().eventLoop());
-    }
-
-    private void reply(TextResult result) {
-        session.reply(result.payloads(session.capabilities(), session.state().lastStatus()));
     }
 
     /** The leader knows where the history ends: a snapshot that is taken under a lock relies on that. */

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
 final class ChangeUser {
-    private final ProxySession session;
+    private final Session session;
+    private final SessionStarter starter;
     private final String user;
     private final String database;
     private final int collation;
@@ -52,8 +53,15 @@ final class ChangeUser {
     private @Nullable ServerExchange exchange;
 
     private ChangeUser(
-            ProxySession session, String user, Bytes offered, String database, int collation, String method) {
+            Session session,
+            SessionStarter starter,
+            String user,
+            Bytes offered,
+            String database,
+            int collation,
+            String method) {
         this.session = session;
+        this.starter = starter;
         this.user = user;
         this.database = database;
         this.collation = collation;
@@ -64,7 +72,7 @@ final class ChangeUser {
     }
 
     /** Reads the command; {@code packet} stays the caller's. */
-    static ChangeUser read(ProxySession session, ByteBuf packet) {
+    static ChangeUser read(Session session, SessionStarter starter, ByteBuf packet) {
         ByteBuf body = packet.slice(packet.readerIndex() + HEADER_BYTES + 1, packet.readableBytes() - HEADER_BYTES - 1);
         String user = Fields.readTerminatedString(body);
         int length = Fields.readInt1(body);
@@ -77,7 +85,7 @@ final class ChangeUser {
         String database = databaseName.toString(Collation.charset(collation));
         boolean namesMethod = session.capabilities().has(Capability.PLUGIN_AUTH) && body.isReadable();
         String method = namesMethod ? Fields.readTerminatedString(body) : NativePassword.NAME;
-        return new ChangeUser(session, user, offered, database, collation, method);
+        return new ChangeUser(session, starter, user, offered, database, collation, method);
     }
 
     /** Looks for the account, and asks for the password. */
@@ -93,9 +101,9 @@ final class ChangeUser {
                     if (cause == null) {
                         ask(found);
                     } else if (cause instanceof SqlException refused) {
-                        session.refuseAndClose(refused.error());
+                        session.client().refuseAndClose(refused.error());
                     } else {
-                        session.close();
+                        session.client().close();
                     }
                 }));
     }
@@ -128,10 +136,10 @@ final class ChangeUser {
                             }));
             return;
         }
-        int number = (session.commands().lastSequence() + 1) & 0xff;
-        session.write(new AuthSwitchRequest(asked, nonce.bytes().plus(Bytes.of(new byte[1]))), number);
-        session.flush();
-        session.commands().expectAnswer(number);
+        int number = (session.client().commands().lastSequence() + 1) & 0xff;
+        session.client().write(new AuthSwitchRequest(asked, nonce.bytes().plus(Bytes.of(new byte[1]))), number);
+        session.client().flush();
+        session.client().commands().expectAnswer(number);
     }
 
     private boolean isEncrypted() {
@@ -160,38 +168,38 @@ final class ChangeUser {
     private void judged(@Nullable AuthStep step, boolean password) {
         Accounts.Entry account = entry;
         if (step == null || step.verdict() == AuthStep.Verdict.REJECT || account == null) {
-            session.denied(
+            starter.denied(
                             address(),
                             user,
                             () -> ProxyErrors.accessDenied(user, address().getHostAddress(), password))
-                    .thenAccept(session::refuseAndClose);
+                    .thenAccept(session.client()::refuseAndClose);
             return;
         }
-        int number = (session.commands().lastSequence() + 1) & 0xff;
+        int number = (session.client().commands().lastSequence() + 1) & 0xff;
         if (!step.data().isEmpty()) {
-            session.write(new AuthMoreData(step.data()), number);
-            session.flush();
+            session.client().write(new AuthMoreData(step.data()), number);
+            session.client().flush();
             number = (number + 1) & 0xff;
         }
         if (step.verdict() == AuthStep.Verdict.ASK) {
-            session.commands().expectAnswer((number - 1) & 0xff);
+            session.client().commands().expectAnswer((number - 1) & 0xff);
             return;
         }
         LoginSecret secret = step.shown().orElseThrow(() -> new IllegalStateException("nothing shown of " + user));
         account.shown().accept(secret);
         session.context().failedLogins().succeeded(address(), user);
         int okNumber = number;
-        session.begin(new SessionLogin.Holder(account.account(), secret, address(), isEncrypted()), database, collation)
+        starter.begin(new SessionLogin.Holder(account.account(), secret, address(), isEncrypted()), database, collation)
                 .whenComplete((ok, failure) -> {
                     if (failure == null) {
-                        session.write(ok.forCapabilities(session.capabilities()), okNumber);
-                        session.flush();
-                        session.finish();
+                        session.client().write(ok.forCapabilities(session.capabilities()), okNumber);
+                        session.client().flush();
+                        session.client().finish();
                     } else if (failure instanceof SqlException refused) {
-                        session.write(refused.error(), okNumber);
-                        session.close();
+                        session.client().write(refused.error(), okNumber);
+                        session.client().close();
                     } else {
-                        session.close();
+                        session.client().close();
                     }
                 });
     }

@@ -16,46 +16,60 @@ import org.jspecify.annotations.Nullable;
  * statement, or piece by piece while the client is still sending. Event loop only.
  */
 final class CommandForwarder {
-    private final ProxySession session;
-    private final ProxyContext context;
-    private @Nullable ErrPacket refusal; // of a long command that the client is still sending
+    private final Session session;
+    private final ActiveCommand active;
+    private final SessionTokens tokens;
+    private final SessionOrigin origin;
+    private final InFlightCommand.Listener responses;
 
-    CommandForwarder(ProxySession session) {
+    private final ProxyContext context;
+
+    CommandForwarder(
+            Session session,
+            ActiveCommand active,
+            SessionTokens tokens,
+            SessionOrigin origin,
+            InFlightCommand.Listener responses) {
         this.session = session;
+        this.active = active;
+        this.tokens = tokens;
+        this.origin = origin;
+        this.responses = responses;
         this.context = session.context();
     }
 
-    /** Lets {@code backend}, which is ready, execute {@code request}. */
-    void send(Request request, Backend backend) {
+    /** Lets {@code backend}, which is ready, execute the command. */
+    void send(Execution execution, Backend backend) {
+        Request request = execution.request();
         ConnectionRole link = backend.route().link();
         if (request.command() < 0) {
-            session.opened(backend);
+            completeLogin(backend);
             return;
         }
         if (request.prepared() != null && !aim(request, request.prepared(), backend)) {
-            session.fail(ProxyErrors.typesMissing());
+            active.fail(ProxyErrors.typesMissing());
             return;
         }
-        if (session.tokens().intercept(request, backend)) {
+        if (tokens.intercept(request, backend)) {
             return;
         }
-        session.origin().sending();
+        origin.sending();
         session.state().lastLink(link);
         (link == ConnectionRole.READER ? context.metrics().localStatements : context.metrics().leaderStatements)
                 .increment();
         ResponseStream.Form form = request.form();
         if (form == null) {
-            sendUnanswered(request, backend);
+            sendUnanswered(execution, backend);
             return;
         }
         session.state().mark(request.statement(), context.metrics());
-        InFlightCommand next = new InFlightCommand(session, request, backend, form);
-        session.executes(next);
-        next.stream().requestEndedWith(session.commands().lastSequence());
+        InFlightCommand next = new InFlightCommand(session, origin, responses, request, backend, form);
+        execution.sent(next);
+        next.stream().requestEndedWith(session.client().commands().lastSequence());
         ByteBuf packet = packetFor(request, backend);
         backend.send(packet, next.stream());
         if (request.large()) {
-            session.longStatement().ifPresentOrElse(statement -> statement.sendTo(backend), this::passLarge);
+            active.longStatement().ifPresentOrElse(statement -> statement.sendTo(backend), this::passLarge);
         }
     }
 
@@ -71,7 +85,7 @@ final class CommandForwarder {
         if (packet != null) {
             PreparedStatement.setId(packet, installed.id());
         } else {
-            session.commands().setInt(1, (int) installed.id());
+            session.client().commands().setInt(1, (int) installed.id());
         }
         if (request.command() == CommandCode.STMT_SEND_LONG_DATA) {
             prepared.longDataAt(backend);
@@ -102,34 +116,39 @@ final class CommandForwarder {
                 : prepared.withTypes(session.channel().alloc(), request.command(), packet);
     }
 
-    private void sendUnanswered(Request request, Backend backend) {
+    private void sendUnanswered(Execution execution, Backend backend) {
+        Request request = execution.request();
         ByteBuf packet = request.takePacket();
         if (packet != null) {
             backend.write(packet);
         }
         if (request.large()) {
-            session.executes(new InFlightCommand(session, request, backend, ResponseStream.Form.RESULTS));
+            execution.sent(
+                    new InFlightCommand(session, origin, responses, request, backend, ResponseStream.Form.RESULTS));
             passLarge();
         } else {
-            session.finish();
+            session.client().finish();
+        }
+    }
+
+    /** Ends a login or a change of user, which only needed a backend. */
+    private void completeLogin(Backend backend) {
+        active.cancel();
+        if (session.client().isLoggingIn()) {
+            session.state()
+                    .answered(backend.route().link(), backend.agreed().ok().status());
+            session.client().completeLogin(backend.agreed().ok());
         }
     }
 
     private void passLarge() {
         session.channel().config().setAutoRead(true);
-        session.commands().passLarge();
-    }
-
-    /** The engine asks for a file: the client sends it. */
-    void passFile(InFlightCommand open) {
-        session.flush();
-        session.channel().config().setAutoRead(true);
-        session.commands().passFile(open.stream().lastSequence(), open.stream().shift());
+        session.client().commands().passLarge();
     }
 
     /** Bytes of a long command or a file. */
     void passToBackend(ByteBuf bytes) {
-        InFlightCommand open = session.inFlight();
+        InFlightCommand open = active.inFlight();
         if (open == null) {
             bytes.release();
             return;
@@ -143,31 +162,24 @@ final class CommandForwarder {
 
     /** The client waits for the answer now. */
     void passedToBackend() {
-        session.updateReading();
-        InFlightCommand open = session.inFlight();
-        ErrPacket error = refusal;
-        Request request = session.current();
+        session.client().updateReading();
+        InFlightCommand open = active.inFlight();
+
+        Request request = active.current();
         if (open == null) {
-            refusal = null;
+            ErrPacket error = active.takeRefusal();
             if (error != null) {
                 if (request != null && request.form() == null) {
-                    session.finish();
+                    session.client().finish();
                 } else {
-                    session.reply(error);
+                    session.client().reply(error);
                 }
             }
         } else if (open.request().form() == null) {
-            session.endInFlight();
-            session.finish();
+            active.endInFlight();
+            session.client().finish();
         } else {
-            open.stream().requestEndedWith(session.commands().lastSequence());
+            open.stream().requestEndedWith(session.client().commands().lastSequence());
         }
-    }
-
-    /** Refuses a long command; the client hears it when it has sent all. */
-    void refuseWhenSent(ErrPacket error) {
-        refusal = error;
-        session.channel().config().setAutoRead(true);
-        session.commands().discardLarge();
     }
 }

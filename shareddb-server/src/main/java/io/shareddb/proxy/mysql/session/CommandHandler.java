@@ -6,12 +6,14 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.capability.Capability;
 import io.shareddb.protocol.capability.StatusFlag;
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.OkPacket;
 import io.shareddb.protocol.relay.CommandStream;
 import io.shareddb.protocol.relay.ProtocolErrors;
+import io.shareddb.protocol.relay.ResponseStream;
 import io.shareddb.protocol.relay.ResponseStream.Form;
 import io.shareddb.protocol.relay.StatementText;
 import io.shareddb.protocol.wire.CommandCode;
@@ -36,6 +38,9 @@ import io.shareddb.proxy.mysql.sql.TrackerChange;
 import io.shareddb.proxy.mysql.state.PreparedStatement;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +48,7 @@ import org.slf4j.LoggerFactory;
 /**
  * What each of a client's commands means: refused, answered here, or a {@link Request} for an engine. Event loop only.
  */
-final class CommandHandler implements CommandStream.Sink {
+final class CommandHandler {
     private static final Logger log = LoggerFactory.getLogger(CommandHandler.class);
     private static final Statement READ_ANYWHERE = Statement.of(Kind.READ, Target.ANY);
     private static final Statement NO_TABLES = Statement.of(Kind.READ, Target.NO_TABLES);
@@ -70,34 +75,30 @@ final class CommandHandler implements CommandStream.Sink {
         REFUSED[CommandCode.SUBSCRIBE_GROUP_REPLICATION_STREAM] = "COM_SUBSCRIBE_GROUP_REPLICATION_STREAM";
     }
 
-    private final ProxySession session;
+    private final Session session;
+    private final CommandExecutor executor;
+    private final SessionStarter starter;
+
     private final ProxyStatements statements;
     private final KillHandler kills;
     private final SessionQueries sessions;
     private @Nullable ChangeUser changeUser;
 
-    CommandHandler(ProxySession session) {
+    CommandHandler(Session session, CommandExecutor executor, SessionStarter starter) {
         this.session = session;
+        this.executor = executor;
+        this.starter = starter;
         this.statements = new ProxyStatements(session);
         this.kills = new KillHandler(session);
         this.sessions = new SessionQueries(session, kills);
     }
 
-    @Override
-    public boolean admits(int bytes) {
-        return session.memory()
-                .admitCommand(
-                        bytes,
-                        session.state().inTransaction() || session.state().tied());
-    }
-
-    @Override
-    public void command(ByteBuf packet) {
+    void command(ByteBuf packet) {
         int command = packet.getUnsignedByte(packet.readerIndex() + HEADER_BYTES);
         switch (command) {
             case CommandCode.QUIT -> {
                 packet.release();
-                session.close();
+                session.client().close();
             }
             case CommandCode.QUERY -> query(packet);
             case CommandCode.STMT_PREPARE -> prepare(packet);
@@ -115,20 +116,20 @@ final class CommandHandler implements CommandStream.Sink {
             case CommandCode.PROCESS_INFO -> {
                 packet.release();
                 if (session.context().engine().knowsProcessInfo()) {
-                    statements.showProcessList("", false);
+                    reply(statements.showProcessList("", false));
                 } else {
-                    session.reply(ProxyErrors.unknownCommand(command));
+                    session.client().reply(ProxyErrors.unknownCommand(command));
                 }
             }
             case CommandCode.REFRESH -> refresh(packet);
             case CommandCode.REGISTER_REPLICA, CommandCode.BINLOG_DUMP, CommandCode.BINLOG_DUMP_GTID ->
-                new BinlogCommands(session).execute(packet);
+                new BinlogCommands(session, starter::beginDump).execute(packet);
             case CommandCode.PROCESS_KILL -> {
                 long id = packet.readableBytes() < HEADER_BYTES + 5
                         ? 0
                         : packet.getUnsignedIntLE(packet.readerIndex() + HEADER_BYTES + 1);
                 packet.release();
-                kills.kill(new KillStatement(id, false));
+                kill(new KillStatement(id, false));
             }
             case CommandCode.PING -> {
                 packet.release();
@@ -136,12 +137,12 @@ final class CommandHandler implements CommandStream.Sink {
             }
             case CommandCode.RESET_CONNECTION -> {
                 packet.release();
-                session.reset();
-                session.reply(OkPacket.of(session.state().lastStatus()));
+                starter.reset();
+                session.client().reply(OkPacket.of(session.state().lastStatus()));
             }
             case CommandCode.CHANGE_USER -> {
                 try {
-                    changeUser = ChangeUser.read(session, packet);
+                    changeUser = ChangeUser.read(session, starter, packet);
                 } finally {
                     packet.release();
                 }
@@ -150,15 +151,19 @@ final class CommandHandler implements CommandStream.Sink {
             default -> {
                 packet.release();
                 String refused = REFUSED[command];
-                session.reply(
-                        refused == null ? ProxyErrors.unknownCommand(command) : ProxyErrors.refusedCommand(refused));
+                session.client()
+                        .reply(
+                                refused == null
+                                        ? ProxyErrors.unknownCommand(command)
+                                        : ProxyErrors.refusedCommand(refused));
             }
         }
     }
 
     /** A connection that the session cannot do without must not reach its {@code wait_timeout} either. */
     private void ping() {
-        Runnable answer = () -> session.reply(OkPacket.of(session.state().lastStatus()));
+        Runnable answer =
+                () -> session.client().reply(OkPacket.of(session.state().lastStatus()));
         Backend writer = session.links().at(ConnectionRole.WRITER);
         if (writer == null || !session.state().tied() || !writer.isIdle()) {
             answer.run();
@@ -168,7 +173,7 @@ final class CommandHandler implements CommandStream.Sink {
     }
 
     private void engine(int command, Statement statement, Form form, ByteBuf packet) {
-        session.start(new Request(command, statement, "", form, packet, false));
+        executor.start(new Request(command, statement, "", form, packet, false));
     }
 
     /**
@@ -186,7 +191,7 @@ final class CommandHandler implements CommandStream.Sink {
         int at = packet.readerIndex() + HEADER_BYTES + 1;
         if (packet.writerIndex() > at && (packet.getUnsignedByte(at) & RESETS_REPLICATION) != 0) {
             packet.release();
-            session.reply(ProxyErrors.refusedCommand("COM_REFRESH of binlog or replica"));
+            session.client().reply(ProxyErrors.refusedCommand("COM_REFRESH of binlog or replica"));
         } else {
             engine(CommandCode.REFRESH, FLUSH, Form.RESULTS, packet);
         }
@@ -200,7 +205,7 @@ final class CommandHandler implements CommandStream.Sink {
         String sql = session.state().charset().hideTrailingBytes(text.get());
         if (session.isReadOnly() && !ReadOnlyRules.allow(sql, backslashEscapes())) {
             packet.release();
-            session.reply(ProxyErrors.readOnlySession());
+            session.client().reply(ProxyErrors.readOnlySession());
             return;
         }
         if (DumpedClusterTables.matches(sql, session.state().journal().database())) {
@@ -210,9 +215,9 @@ final class CommandHandler implements CommandStream.Sink {
         Optional<String> shape = backslashEscapes() ? StatementShapes.of(sql) : Optional.empty();
         Optional<Statement> known = shape.flatMap(session.context().shapes()::find);
         if (known.isPresent()) {
-            session.start(new Request(CommandCode.QUERY, known.get(), "", Form.RESULTS, packet, false)
+            executor.start(new Request(CommandCode.QUERY, known.get(), "", Form.RESULTS, packet, false)
                     .showing(sql)
-                    .countedBy(session.recorder().counter(shape.get(), sql)));
+                    .countedBy(executor.recorder().counter(shape.get(), sql)));
             return;
         }
         Optional<BinlogStatement> binlog = shape.isEmpty() ? BinlogStatement.parse(sql) : Optional.empty();
@@ -221,7 +226,10 @@ final class CommandHandler implements CommandStream.Sink {
         } else if (binlog.isPresent()) {
             ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(packet)); // needs no release if it is not sent
             packet.release();
-            new BinlogStatements(session).execute(binlog.get(), () -> query(sql, text.get(), shape, copy));
+            whenDone(
+                    new BinlogStatements(session).execute(binlog.get()),
+                    answer -> answer.ifPresentOrElse(
+                            reply -> reply.sendTo(session), () -> query(sql, text.get(), shape, copy)));
         } else {
             query(sql, text.get(), shape, packet);
         }
@@ -249,13 +257,13 @@ final class CommandHandler implements CommandStream.Sink {
         Optional<KillStatement> kill = KillStatement.parse(sql);
         if (kill.isPresent()) {
             packet.release();
-            kills.kill(kill.get());
+            kill(kill.get());
             return;
         }
         Optional<KillStatement.Computed> computed = KillStatement.Computed.parse(sql);
         if (computed.isPresent()) {
             packet.release();
-            kills.kill(computed.get());
+            kill(computed.get());
             return;
         }
         Optional<ErrPacket> refusal = refuse(sql);
@@ -265,7 +273,7 @@ final class CommandHandler implements CommandStream.Sink {
                 query(StatementText.replaced(packet, text, rest.get()));
             } else {
                 packet.release();
-                session.reply(refusal.get());
+                session.client().reply(refusal.get());
             }
             return;
         }
@@ -281,8 +289,8 @@ final class CommandHandler implements CommandStream.Sink {
         String repeated = statement.kind() == Kind.SET ? text : "";
         Request request = new Request(CommandCode.QUERY, statement, repeated, Form.RESULTS, packet, false)
                 .showing(sql)
-                .countedBy(session.recorder().counter(shape.orElse(sql), sql));
-        session.start(aboutProxy ? request.with(ReadHint.of(sql)) : request);
+                .countedBy(executor.recorder().counter(shape.orElse(sql), sql));
+        executor.start(aboutProxy ? request.with(ReadHint.of(sql)) : request);
     }
 
     /** The text without what a dump holds of the cluster's own; empty if it stays refused. */
@@ -296,14 +304,16 @@ final class CommandHandler implements CommandStream.Sink {
     private boolean executeHere(String sql, String text, ByteBuf packet) {
         Optional<ProxyStatement> own = ProxyStatement.parse(sql);
         if (own.isPresent() && SessionTokens.answers(own.get())) {
-            session.start(new Request(CommandCode.QUERY, AT_LEADER, "", Form.RESULTS, packet, false)
+            executor.start(new Request(CommandCode.QUERY, AT_LEADER, "", Form.RESULTS, packet, false)
                     .forLeadersProxy(own.get()));
             return true;
         }
-        if (own.isEmpty() || !statements.execute(own.get(), text)) {
+        Optional<CompletionStage<Reply>> answer = own.flatMap(statement -> statements.execute(statement, text));
+        if (answer.isEmpty()) {
             return false;
         }
         packet.release();
+        reply(answer.get());
         return true;
     }
 
@@ -351,11 +361,11 @@ final class CommandHandler implements CommandStream.Sink {
                 : refuse(sql);
         if (refusal.isPresent()) {
             packet.release();
-            session.reply(refusal.get());
+            session.client().reply(refusal.get());
             return;
         }
         Statement found = classify(sql);
-        session.start(new Request(CommandCode.STMT_PREPARE, preparation(found), "", Form.PREPARED, packet, false)
+        executor.start(new Request(CommandCode.STMT_PREPARE, preparation(found), "", Form.PREPARED, packet, false)
                 .preparing(found)
                 .showing(changed.template())
                 .with(ReadHint.of(sql)));
@@ -375,22 +385,32 @@ final class CommandHandler implements CommandStream.Sink {
         if (prepared.isLongDataLost()) {
             packet.release();
             prepared.forgetLongData();
-            session.reply(ProxyErrors.rolledBack());
+            session.client().reply(ProxyErrors.rolledBack());
             return;
         }
         noteCursor(command, packet, HEADER_BYTES);
         boolean bringsTypes = prepared.noteTypes(command, packet, HEADER_BYTES);
         Request request = new Request(command, prepared.statementFor(packet), "", Form.EXECUTION, packet, false)
                 .about(prepared)
-                .countedBy(session.recorder().counter(prepared))
+                .countedBy(executor.recorder().counter(prepared))
                 .with(prepared.hint())
                 .bringingTypes(bringsTypes);
         Backend bound = prepared.longDataAt();
         if (bound == null && !prepared.template().isEmpty()) {
-            sessions.execute(prepared, request, packet);
+            executeTemplate(prepared, request, packet);
             return;
         }
-        session.start(bound == null ? request : request.onlyOn(bound));
+        executor.start(bound == null ? request : request.onlyOn(bound));
+    }
+
+    private void executeTemplate(PreparedStatement prepared, Request request, ByteBuf packet) {
+        Optional<KillStatement.Computed> kill = SessionQueries.asKill(prepared, packet);
+        if (kill.isPresent()) {
+            request.release();
+            kill(kill.get());
+        } else {
+            sessions.refresh(prepared).thenRun(() -> executor.start(request));
+        }
     }
 
     /** A cursor lives on the connection that opened it. */
@@ -408,7 +428,7 @@ final class CommandHandler implements CommandStream.Sink {
         long id = statementId(packet, offset);
         PreparedStatement found = session.state().prepared().find(id);
         if (found == null) {
-            session.reply(ProxyErrors.unknownPrepared(id, caller));
+            session.client().reply(ProxyErrors.unknownPrepared(id, caller));
         }
         return found;
     }
@@ -422,10 +442,10 @@ final class CommandHandler implements CommandStream.Sink {
         Backend backend = prepared.executedAt();
         if (backend == null) {
             packet.release();
-            session.reply(ProxyErrors.noCursor(prepared.id()));
+            session.client().reply(ProxyErrors.noCursor(prepared.id()));
             return;
         }
-        session.start(new Request(CommandCode.STMT_FETCH, AT_LEADER, "", Form.ROWS, packet, false)
+        executor.start(new Request(CommandCode.STMT_FETCH, AT_LEADER, "", Form.ROWS, packet, false)
                 .about(prepared)
                 .onlyOn(backend));
     }
@@ -440,10 +460,10 @@ final class CommandHandler implements CommandStream.Sink {
         prepared.forgetLongData();
         if (backend == null || !session.links().has(backend)) {
             packet.release();
-            session.reply(OkPacket.of(session.state().lastStatus()));
+            session.client().reply(OkPacket.of(session.state().lastStatus()));
             return;
         }
-        session.start(new Request(CommandCode.STMT_RESET, AT_LEADER, "", Form.RESULTS, packet, false)
+        executor.start(new Request(CommandCode.STMT_RESET, AT_LEADER, "", Form.RESULTS, packet, false)
                 .about(prepared)
                 .onlyOn(backend));
     }
@@ -453,15 +473,15 @@ final class CommandHandler implements CommandStream.Sink {
         PreparedStatement prepared = session.state().prepared().find(statementId(packet, HEADER_BYTES + 1));
         if (prepared == null) {
             packet.release();
-            session.finish();
+            session.client().finish();
         } else if (session.memory()
                         .refuseToRetain(packet.readableBytes() + (long) PreparedStatement.OVERHEAD_BYTES)
                         .isEmpty()
                 && prepared.hold(packet)) {
             session.state().prepared().recount(prepared);
-            session.finish();
+            session.client().finish();
         } else {
-            session.start(longData(prepared, packet));
+            executor.start(longData(prepared, packet));
         }
     }
 
@@ -479,7 +499,7 @@ final class CommandHandler implements CommandStream.Sink {
             session.state().prepared().remove(prepared);
             session.links().open().forEach(backend -> backend.uninstall(prepared.id()));
         }
-        session.finish();
+        session.client().finish();
     }
 
     private static long statementId(ByteBuf packet, int offset) {
@@ -494,20 +514,20 @@ final class CommandHandler implements CommandStream.Sink {
         Optional<String> text = StatementText.of(packet, HEADER_BYTES, session.capabilities());
         if (text.isEmpty()) {
             packet.release();
-            session.refuseAndClose(ProtocolErrors.malformed("query attributes"));
+            session.client().refuseAndClose(ProtocolErrors.malformed("query attributes"));
         }
         return text;
     }
 
-    @Override
-    public void largeCommand(ByteBuf head) {
+    void largeCommand(ByteBuf head) {
         int command = head.getUnsignedByte(head.readerIndex());
         switch (command) {
             case CommandCode.QUERY, CommandCode.STMT_PREPARE -> longStatement(command, head);
             case CommandCode.STMT_EXECUTE, CommandCode.STMT_BULK_EXECUTE -> {
                 PreparedStatement prepared = session.state().prepared().find(statementId(head, 1));
                 if (prepared == null || prepared.isLongDataLost()) {
-                    session.refuseAndClose(ProxyErrors.unknownPrepared(statementId(head, 1), "mysqld_stmt_execute"));
+                    session.client()
+                            .refuseAndClose(ProxyErrors.unknownPrepared(statementId(head, 1), "mysqld_stmt_execute"));
                     return;
                 }
                 noteCursor(command, head, 0);
@@ -515,32 +535,33 @@ final class CommandHandler implements CommandStream.Sink {
                         .about(prepared)
                         .bringingTypes(prepared.noteTypes(command, head, 0));
                 Backend bound = prepared.longDataAt();
-                session.start(bound == null ? request : request.onlyOn(bound));
+                executor.start(bound == null ? request : request.onlyOn(bound));
             }
             case CommandCode.STMT_SEND_LONG_DATA -> {
                 PreparedStatement prepared = session.state().prepared().find(statementId(head, 1));
                 if (prepared == null) {
-                    session.refuseAndClose(
-                            ProxyErrors.unknownPrepared(statementId(head, 1), "mysql_stmt_send_long_data"));
+                    session.client()
+                            .refuseAndClose(
+                                    ProxyErrors.unknownPrepared(statementId(head, 1), "mysql_stmt_send_long_data"));
                     return;
                 }
-                session.start(longData(prepared, null));
+                executor.start(longData(prepared, null));
             }
-            default -> session.refuseAndClose(ProtocolErrors.tooLarge(CommandStream.WHOLE_BYTES));
+            default -> session.client().refuseAndClose(ProtocolErrors.tooLarge(CommandStream.WHOLE_BYTES));
         }
     }
 
     private void longStatement(int command, ByteBuf head) {
         Optional<String> beginning = StatementText.of(head, 0, session.capabilities());
         if (beginning.isEmpty()) {
-            session.refuseAndClose(ProtocolErrors.malformed("query attributes"));
+            session.client().refuseAndClose(ProtocolErrors.malformed("query attributes"));
             return;
         }
         if (command == CommandCode.STMT_PREPARE) {
             session.state().prepared().forgetLast();
         }
         if (session.isReadOnly()) { // its rules need all tokens at once
-            session.forwarder().refuseWhenSent(ProxyErrors.readOnlySession());
+            executor.active().refuseWhenSent(ProxyErrors.readOnlySession());
             return;
         }
         Optional<StatementPolicy> policy = session.context()
@@ -554,39 +575,66 @@ final class CommandHandler implements CommandStream.Sink {
                 backslashEscapes(),
                 session.capabilities().has(Capability.MULTI_STATEMENTS)
                         || session.state().isTiedBy(SessionPin.Reason.PROTOCOL_OPTION));
-        session.receive(new LongStatement(
-                session, command, head.readableBytes() - beginning.get().length(), check));
+        executor.active()
+                .receive(new LongStatement(
+                        session,
+                        executor::start,
+                        command,
+                        head.readableBytes() - beginning.get().length(),
+                        check));
     }
 
     private boolean isReplayOfRows(String sql) {
         return session.replaysRows() && sql.startsWith("BINLOG '");
     }
 
-    @Override
-    public void pass(ByteBuf bytes) {
-        session.longStatement()
-                .filter(LongStatement::isReceiving)
-                .ifPresentOrElse(statement -> statement.receive(bytes), () -> session.forwarder()
-                        .passToBackend(bytes));
-    }
-
-    @Override
-    public void passed() {
-        session.longStatement()
-                .filter(LongStatement::isReceiving)
-                .ifPresentOrElse(LongStatement::received, session.forwarder()::passedToBackend);
-    }
-
-    @Override
-    public void answer(ByteBuf body) {
+    void answer(ByteBuf body) {
         ChangeUser change = changeUser;
         if (change != null) {
             change.onAnswer(body);
         }
     }
 
-    @Override
-    public void broken(ErrPacket error) {
-        session.refuseAndClose(error);
+    private void kill(KillStatement kill) {
+        reply(kills.kill(kill));
+    }
+
+    /** Lets the engine compute the id in the client's session, and then kills that session. */
+    private void kill(KillStatement.Computed kill) {
+        String sql = "SELECT CAST((" + kill.id() + ") AS SIGNED) LIMIT 1";
+        Statement query = StatementClassifier.classify(sql, session.state().backslashEscapes());
+        if (query.kind() != Statement.Kind.READ || query.pins()) {
+            session.client()
+                    .reply(ProxyErrors.refused(new StatementPolicy.Refusal(
+                            "KILL with this expression", "it may have side effects; compute the id first")));
+            return;
+        }
+        executor.start(new Request(CommandCode.QUERY, query, "", ResponseStream.Form.RESULTS, null, false)
+                .showing(ClientCharset.unmarkTrailingBytes(sql))
+                .askedBy(answer -> answer.error()
+                        .ifPresentOrElse(
+                                session.client()::reply,
+                                () -> kill(new KillStatement(
+                                        answer.value()
+                                                .filter(id -> id.matches("\\d+"))
+                                                .map(Long::parseLong)
+                                                .orElse(0L),
+                                        kill.queryOnly())))));
+    }
+
+    private void reply(CompletionStage<Reply> answer) {
+        whenDone(answer, reply -> reply.sendTo(session));
+    }
+
+    /**
+     * Passes on a result that is already there outside the future, which would swallow exceptions of {@code action}.
+     */
+    private static <T> void whenDone(CompletionStage<T> stage, Consumer<T> action) {
+        CompletableFuture<T> result = stage.toCompletableFuture();
+        if (result.isDone() && !result.isCompletedExceptionally()) {
+            action.accept(result.join());
+        } else {
+            stage.thenAccept(action);
+        }
     }
 }

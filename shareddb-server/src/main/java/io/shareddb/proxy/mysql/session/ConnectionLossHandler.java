@@ -12,34 +12,41 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 
 /** What becomes of a session whose connection is gone, and what its client is told. Event loop only. */
 final class ConnectionLossHandler {
-    private final ProxySession session;
+    private final Session session;
+    private final ActiveCommand active;
+    private final SessionTokens tokens;
+    private final StatementRecorder recorder;
+
     private final ProxyMetrics metrics;
     private final SessionConnections links;
     private boolean engineLost; // a peer's: what went with it is for its client's proxy to tell
 
-    ConnectionLossHandler(ProxySession session, SessionConnections links) {
+    ConnectionLossHandler(Session session, ActiveCommand active, SessionTokens tokens, StatementRecorder recorder) {
         this.session = session;
+        this.active = active;
+        this.tokens = tokens;
+        this.recorder = recorder;
         this.metrics = session.context().metrics();
-        this.links = links;
+        this.links = session.links();
     }
 
     /** Tells the client what was lost with an earlier connection, instead of executing anything. */
     boolean report(Request request) {
         if (engineLost) {
             if (request.form() == null) {
-                session.close();
+                session.client().close();
             } else {
-                session.refuseAndClose(ProxyErrors.notLeading());
+                session.client().refuseAndClose(ProxyErrors.notLeading());
             }
             return true;
         }
         SessionState state = session.state();
         if (state.stateLost() || (state.sequenceValuesLost() && InsertIdUse.namesSequenceValue(request))) {
-            session.refuseAndClose(ProxyErrors.stateLost());
+            session.client().refuseAndClose(ProxyErrors.stateLost());
             return true;
         }
         if (state.insertIdLost() && InsertIdUse.isLikely(request)) {
-            session.refuseAndClose(ProxyErrors.insertIdLost());
+            session.client().refuseAndClose(ProxyErrors.insertIdLost());
             return true;
         }
         if (!state.transactionLost() || request.command() < 0) {
@@ -50,13 +57,13 @@ final class ConnectionLossHandler {
             return false;
         }
         metrics.rollbacks.increment();
-        session.fail(ProxyErrors.rolledBack());
+        active.fail(ProxyErrors.rolledBack());
         return true;
     }
 
     /** {@code backend} is gone, or is given up now. */
     void lose(Backend backend) {
-        InFlightCommand open = session.inFlight();
+        InFlightCommand open = active.inFlight();
         boolean inTransaction = session.state().inTransaction();
         giveUp(backend);
         if (open == null || open.backend() != backend) {
@@ -65,7 +72,7 @@ final class ConnectionLossHandler {
             backend.detach();
             open.resolve();
         } else {
-            session.endInFlight();
+            active.endInFlight();
             abandon(open, backend.route().link() == ConnectionRole.WRITER, inTransaction);
             backend.close();
         }
@@ -75,33 +82,36 @@ final class ConnectionLossHandler {
         if (backend.route().link() == ConnectionRole.WRITER && links.has(backend)) {
             engineLost |= session.isPeer();
             session.state().writerLost();
-            session.tokens().release();
+            tokens.release();
         }
         links.forget(backend);
     }
 
     /** Ends the session's command in flight, whose connection is given up. */
     void end(InFlightCommand open, Outcome outcome) {
-        session.endInFlight();
+        active.endInFlight();
         giveUp(open.backend());
         tell(open, outcome);
         open.backend().close();
         open.stream().cancel();
     }
 
-    /** The leader says that it leads no more and has not touched the command of {@code refused}. */
-    void notExecuted(InFlightCommand refused) {
-        session.endInFlight();
+    /**
+     * The leader says that it leads no more and has not touched the command of {@code refused}. Returns true if the
+     * caller has to retry the command.
+     */
+    boolean notExecuted(InFlightCommand refused) {
+        active.endInFlight();
         giveUp(refused.backend());
         refused.backend().close();
         if (refused.request().large()) { // most of it is gone
             metrics.rollbacks.increment();
             session.state().transactionLossReported();
-            session.fail(ProxyErrors.rolledBack());
-        } else {
-            metrics.retried.increment();
-            session.dispatchAgain(refused.request());
+            active.fail(ProxyErrors.rolledBack());
+            return false;
         }
+        metrics.retried.increment();
+        return true;
     }
 
     /**
@@ -109,18 +119,18 @@ final class ConnectionLossHandler {
      * what ended the engine, and would end the next one too.
      */
     private void abandon(InFlightCommand open, boolean isWriter, boolean inTransaction) {
-        if (open.backend().isLost() && !session.isKilled()) {
+        if (open.backend().isLost() && !session.client().isKilled()) {
             suspect(open.request());
             if (open.backend().route().local()) {
                 metrics.lostWithEngine.increment();
             }
         }
         boolean mayCommit = mayCommit(open.request(), inTransaction);
-        tell(open, FailurePolicy.onConnectionLost(session.isKilled(), isWriter, inTransaction, mayCommit));
+        tell(open, FailurePolicy.onConnectionLost(session.client().isKilled(), isWriter, inTransaction, mayCommit));
     }
 
     /** An engine ended while it executed {@code request}. */
-    void suspect(Request request) {
+    private void suspect(Request request) {
         request.fingerprint().ifPresent(session.context().suspects()::lost);
     }
 
@@ -131,7 +141,7 @@ final class ConnectionLossHandler {
 
     /** Returns the treatment of {@code backend}, which leads to a former leader. */
     FailurePolicy.Drain drain(Backend backend) {
-        InFlightCommand open = session.inFlight();
+        InFlightCommand open = active.inFlight();
         if (open == null || open.backend() != backend || open.isHeld()) {
             return FailurePolicy.Drain.CLOSE;
         }
@@ -142,42 +152,43 @@ final class ConnectionLossHandler {
 
     /** Ends the command of {@code open}, which is no longer the session's command in flight. */
     private void tell(InFlightCommand open, Outcome outcome) {
-        session.recorder().failed(open.request());
-        boolean takesError = open.stream().takesError() && !session.commands().passing();
+        recorder.failed(open.request());
+        boolean takesError =
+                open.stream().takesError() && !session.client().commands().passing();
         int number = (open.stream().lastSequence() + 1) & 0xff;
         switch (outcome) {
             case KILLED -> {
                 // Engines just hang up. After error 1927, drivers would take the connection for intact.
                 if (takesError && session.isPeer()) {
-                    session.refuseAndClose(ProxyErrors.killed(), number);
+                    session.client().refuseAndClose(ProxyErrors.killed(), number);
                 } else {
-                    session.close();
+                    session.client().close();
                 }
             }
             case UNKNOWN -> {
                 metrics.unknownOutcomes.increment();
                 if (takesError) {
-                    session.refuseAndClose(ProxyErrors.outcomeUnknown(), number);
+                    session.client().refuseAndClose(ProxyErrors.outcomeUnknown(), number);
                 } else {
-                    session.close();
+                    session.client().close();
                 }
             }
             case CONNECTION_LOST -> {
                 if (takesError) {
-                    session.refuseAndClose(ProxyErrors.connectionLost(), number);
+                    session.client().refuseAndClose(ProxyErrors.connectionLost(), number);
                 } else {
-                    session.close();
+                    session.client().close();
                 }
             }
             case ROLLED_BACK -> {
                 session.state().transactionLossReported();
                 metrics.rollbacks.increment();
                 if (takesError) {
-                    session.write(ProxyErrors.rolledBack(), number);
-                    session.flush();
-                    session.finish();
+                    session.client().write(ProxyErrors.rolledBack(), number);
+                    session.client().flush();
+                    session.client().finish();
                 } else {
-                    session.close();
+                    session.client().close();
                 }
             }
         }

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * Takes the command at hand, step by step, to the connection that executes it. {@link #dispatch} is called after each
  * event until the command was sent, and looks at the role anew each time. Event loop only.
  */
-final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
+final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
     private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
     private static final long RETRY_MILLIS = 50;
     private static final int MAX_RETRY_FACTOR = 4;
@@ -47,29 +47,44 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
      */
     private static final Duration FORMER_LEADER_GRACE = Duration.ofSeconds(1);
 
-    private final ProxySession session;
+    private final Session session;
+    private final ActiveCommand active;
+    private final SessionTokens tokens;
+    private final ConnectionLossHandler losses;
+    private final CommandForwarder forwarder;
     private final ProxyContext context;
     private final SessionConnections links;
     private final EventLoop loop;
     private final LinkChoice choice;
     private final LinkOpener opener;
-    private final LeaderWait wait;
+
     private final ReadWait reads;
     private final SessionSync preparation;
     private @Nullable ScheduledFuture<?> pause;
-    private @Nullable Request preparing; // the command whose step is under way
+    private @Nullable Execution preparing; // the command whose step is under way
     private int failures;
     private @Nullable ErrPacket full; // the other side has no connection left for us
     private boolean stepping; // an answer is awaited that calls dispatch again
 
-    Dispatcher(ProxySession session, SessionConnections links) {
+    /** @param owner receives the events of the backends that are opened */
+    Dispatcher(
+            Session session,
+            ActiveCommand active,
+            SessionTokens tokens,
+            ConnectionLossHandler losses,
+            CommandForwarder forwarder,
+            Backend.Owner owner) {
         this.session = session;
+        this.active = active;
+        this.tokens = tokens;
+        this.losses = losses;
+        this.forwarder = forwarder;
         this.context = session.context();
-        this.links = links;
+        this.links = session.links();
         this.loop = session.channel().eventLoop();
         this.choice = new LinkChoice(session);
-        this.opener = new LinkOpener(context, session.channel(), links, session, this);
-        this.wait = new LeaderWait(loop, context.metrics().waitingForLeader, this);
+        this.opener = new LinkOpener(context, session.channel(), links, owner, this);
+
         this.reads = new ReadWait(context, loop, this::stepped);
         this.preparation = new SessionSync(
                 reads,
@@ -80,22 +95,24 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
 
     /** Looks at the command at hand and takes the next step towards sending it. */
     void dispatch() {
-        Request request = session.current();
-        if (session.isClosed() || request == null || session.inFlight() != null) {
+        Execution execution = active.execution();
+        if (session.isClosed() || execution == null || !execution.isWaiting()) {
             return;
         }
+        Request request = execution.request();
         if (stepping) {
-            wait.start(request, limit(request)); // an earlier command's step may never end
+            startTimer(execution); // an earlier command's step may never end
             return;
         }
+        execution.prepare(Execution.Phase.ROUTING);
         RoleView view = context.cluster().role();
         closeUnfit(view);
-        if (session.losses().report(request)) {
+        if (losses.report(request)) {
             return;
         }
         Backend only = request.only();
         if (only != null && !links.has(only)) {
-            session.fail(ProxyErrors.rolledBack()); // a cursor, or long data, went with the connection
+            active.fail(ProxyErrors.rolledBack()); // a cursor, or long data, went with the connection
             return;
         }
         ConnectionRole link =
@@ -103,37 +120,38 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         Backend backend = link == null ? null : withoutDroppedDatabase(links.at(link));
         if (link == null) {
             if (session.isPeer() && !view.switching()) {
-                session.fail(ProxyErrors.notLeading()); // its client's proxy knows better whom to ask
+                active.fail(ProxyErrors.notLeading()); // its client's proxy knows better whom to ask
             } else {
-                wait.start(request, limit(request));
+                startTimer(execution);
             }
             return;
         }
         if (reads.needsBarrier(request, session.state(), view.writable(), session.isPeer())) {
-            barrier(view, request);
+            barrier(view, execution);
             return;
         }
         Optional<ErrPacket> refusal = refusal(link, view, request); // asked for once: the next answer may be another
         if (refusal.isPresent()) {
-            session.fail(refusal.get());
+            active.fail(refusal.get());
         } else if (backend == null) {
-            open(link, view, request);
+            open(link, view, execution);
         } else if (!backend.channel().isActive()) { // nothing was sent, so another connection may do
-            session.losses().lose(backend);
+            losses.lose(backend);
             dispatch();
         } else {
             stepping = true;
-            preparing = request;
+            preparing = execution;
+            execution.prepare(Execution.Phase.SYNCING);
             if (!preparation.begin(backend, request, session.state())
-                    && !asks(request, backend)
-                    && !carriesFoundRows(request, backend)
+                    && !asks(execution, backend)
+                    && !carriesFoundRows(execution, backend)
                     && !awaitsPrograms(request, backend)
-                    && !session.tokens().prepare(request, backend, this::stepped)) {
+                    && !tokens.prepare(request, backend, this::stepped)) {
                 stepping = false;
                 preparing = null;
-                wait.stop();
+                execution.stopTimer();
                 failures = 0;
-                session.forwarder().send(request, backend);
+                forwarder.send(execution, backend);
             }
         }
     }
@@ -177,8 +195,9 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
     }
 
     /** A read that must see everything asks first how much that is. */
-    private void barrier(RoleView view, Request request) {
-        wait.start(request, limit(request));
+    private void barrier(RoleView view, Execution execution) {
+        Request request = execution.request();
+        startTimer(execution);
         Backend writer = links.at(ConnectionRole.WRITER);
         if (view.writable()) {
             stepping = true;
@@ -187,21 +206,22 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
             stepping = true;
             reads.barrierAt(writer, request);
         } else if (context.cluster().leaderEndpoint().isPresent()) {
-            open(ConnectionRole.WRITER, view, request);
+            open(ConnectionRole.WRITER, view, execution);
         }
     }
 
     /** Sends a query of the proxy's own; false for a client's command. */
-    private boolean asks(Request request, Backend backend) {
+    private boolean asks(Execution execution, Backend backend) {
+        Request request = execution.request();
         Consumer<InternalQuery.Answer> asker = request.asker();
         if (asker == null) {
             return false;
         }
-        wait.stop();
+        execution.stopTimer();
         InternalQuery.run(backend, request.text()).thenAccept(answer -> {
             stepping = false;
-            if (session.current() == request) {
-                session.forgetCurrent();
+            if (execution.isWaiting()) {
+                active.cancel();
                 asker.accept(answer);
             } else {
                 dispatch();
@@ -211,7 +231,8 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
     }
 
     /** Asks this follower's engine for a {@code FOUND_ROWS()} that the leader's would be asked for. */
-    private boolean carriesFoundRows(Request request, Backend backend) {
+    private boolean carriesFoundRows(Execution execution, Backend backend) {
+        Request request = execution.request();
         Backend reader = links.at(ConnectionRole.READER);
         SessionState state = session.state();
         String sql = request.text();
@@ -226,7 +247,7 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         }
         state.selectedAt(ConnectionRole.WRITER);
         InternalQuery.run(reader, "SELECT BINARY FOUND_ROWS()").thenAccept(answer -> {
-            if (session.current() == request && answer.value().isPresent()) {
+            if (execution.isWaiting() && answer.value().isPresent()) {
                 request.rewrite(
                         sql.length(),
                         SessionReferences.withFoundRows(
@@ -260,7 +281,7 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
 
     /** A step can outlive its command's timeout. Its error must not fail the next command. */
     private void stepFailed(ErrPacket error) {
-        if (session.current() == preparing) {
+        if (preparing != null && preparing.isWaiting()) {
             preparing = null;
             refused(error);
         } else {
@@ -277,7 +298,7 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
     /** Gives the connections back if nothing is under way and they hold nothing that the session would miss. */
     void rest() {
         SessionState state = session.state();
-        if (stepping || session.current() != null || links.open().isEmpty() || !state.mayRest()) {
+        if (stepping || active.current() != null || links.open().isEmpty() || !state.mayRest()) {
             return;
         }
         Backend writer = links.at(ConnectionRole.WRITER);
@@ -290,7 +311,7 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         InternalQuery.run(writer, "SELECT LAST_INSERT_ID()").thenAccept(answer -> {
             if (answer.value().isPresent() && session.state() == state) {
                 state.insertIdKnown(answer.value().get());
-                if (session.current() == null) {
+                if (active.current() == null) {
                     context.metrics().rests.increment();
                     links.giveAllTo(context.pool());
                 }
@@ -305,8 +326,10 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
                 : context.config().times().leaderWait();
     }
 
-    private void open(ConnectionRole link, RoleView view, Request request) {
-        wait.start(request, limit(request));
+    private void open(ConnectionRole link, RoleView view, Execution execution) {
+        Request request = execution.request();
+        execution.prepare(Execution.Phase.CONNECTING);
+        startTimer(execution);
         Optional<SessionLogin> login = session.login();
         SessionSettings journal = session.state().journal();
         boolean leaves =
@@ -318,14 +341,14 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
     /** Closes connections that no longer fit the role. The former leader may first answer the command in flight. */
     private void closeUnfit(RoleView view) {
         links.unfitWriter(view).ifPresent(writer -> {
-            switch (session.losses().drain(writer)) {
+            switch (losses.drain(writer)) {
                 case FINISH -> {
                     if (!writer.route().local()) {
                         giveUpLater(writer, context.config().times().leaderWait());
                     }
                 }
                 case AWAIT_OUTCOME -> giveUpLater(writer, FORMER_LEADER_GRACE);
-                case CLOSE -> session.losses().lose(writer);
+                case CLOSE -> losses.lose(writer);
             }
         });
         links.closeUnfitReader(view);
@@ -333,13 +356,13 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
 
     /** Bounds the wait for a former leader, which may be unreachable. */
     private void giveUpLater(Backend writer, Duration delay) {
-        InFlightCommand last = session.inFlight();
+        InFlightCommand last = active.inFlight();
         var unused = loop.schedule(() -> giveUp(writer, last), delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void giveUp(Backend writer, @Nullable InFlightCommand last) {
-        if (session.inFlight() == last && links.has(writer)) {
-            session.losses().lose(writer);
+        if (active.inFlight() == last && links.has(writer)) {
+            losses.lose(writer);
         }
     }
 
@@ -373,9 +396,8 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
         failures = 0;
     }
 
-    /** The command at hand is answered without being sent. */
-    void stopWaiting() {
-        wait.stop();
+    private void startTimer(Execution execution) {
+        execution.startTimer(loop, limit(execution.request()), context.metrics().waitingForLeader, this);
     }
 
     @Override
@@ -395,16 +417,16 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
     @Override
     public void refused(ErrPacket error) {
         stepping = false;
-        Request request = session.current();
+        Request request = active.current();
         if (request == null) {
             return;
         }
         if (!ProxyErrors.isConnectionLost(error)) {
-            session.fail(error);
+            active.fail(error);
         } else if (request.large() || (request.form() == null && request.command() >= 0)) {
-            session.close(); // the client does not listen
+            session.client().close(); // the client does not listen
         } else {
-            session.refuseAndClose(error);
+            session.client().refuseAndClose(error);
         }
     }
 
@@ -434,7 +456,7 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
     }
 
     private void loginRefused(ConnectionRole link, ErrPacket error) {
-        Request request = session.current();
+        Request request = active.current();
         if (request != null && link == ConnectionRole.READER) {
             request.forLeader(true); // what it lacks, the default database for one, may not have arrived here
             stepped();
@@ -444,7 +466,7 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
             request.withoutDatabase();
             stepped();
         } else if (ProxyErrors.isLoginRefused(error)) {
-            session.endAfterCommand();
+            session.client().endAfterCommand();
             refused(ProxyErrors.accountChanged(error));
         } else {
             refused(error);
@@ -452,23 +474,18 @@ final class Dispatcher implements LinkOpener.Listener, LeaderWait.Listener {
     }
 
     @Override
-    public void look(Request request) {
-        if (session.current() != request || session.inFlight() != null) {
-            return;
-        }
+    public void poll(Execution execution) {
         if (stepping) {
-            wait.start(request, limit(request));
+            startTimer(execution);
         } else {
             dispatch();
         }
     }
 
     @Override
-    public void expired(Request request, Duration waited) {
-        if (session.current() == request && session.inFlight() == null) {
-            context.metrics().leaderTimeouts.increment();
-            session.fail(full == null ? nobody(request, waited) : full);
-        }
+    public void expired(Execution execution, Duration waited) {
+        context.metrics().leaderTimeouts.increment();
+        active.fail(full == null ? nobody(execution.request(), waited) : full);
     }
 
     private ErrPacket nobody(Request request, Duration waited) {

@@ -30,16 +30,18 @@ final class IdleTimeout {
 
     private static final Duration PRESSED = Duration.ofMillis(100);
 
-    private final ProxySession session;
-    private long lastActivityNanos = System.nanoTime();
+    private final Session session;
+    private final CommandExecutor executor;
+
     private long stuckSinceNanos;
     private long stuckBytes = -1;
     private Optional<Duration> global = Optional.empty(); // as the session began
     private @Nullable Future<?> timer;
     private boolean watched; // a look at the session's own limit is due
 
-    IdleTimeout(ProxySession session) {
+    IdleTimeout(Session session, CommandExecutor executor) {
         this.session = session;
+        this.executor = executor;
     }
 
     /** The session begins, or begins anew. */
@@ -56,17 +58,12 @@ final class IdleTimeout {
         return own.isPresent() ? own : global;
     }
 
-    /** The client has said something, or was answered. */
-    void active() {
-        lastActivityNanos = System.nanoTime();
-    }
-
     /**
      * The client has its answer: from now on the session is idle. A short limit that it has set itself is looked at on
      * its own.
      */
     void answered() {
-        active();
+        session.client().active();
         watch();
     }
 
@@ -100,14 +97,9 @@ final class IdleTimeout {
         Optional<Duration> limit = waitTimeout().filter(IdleTimeout::isShort);
         watched = !session.isClosed() && limit.isPresent();
         if (watched) {
-            Duration left = limit.get().minusNanos(now - lastActivityNanos);
+            Duration left = limit.get().minusNanos(now - session.client().lastActivityNanos());
             watchIn(left.isNegative() || left.isZero() ? limit.get() : left);
         }
-    }
-
-    /** When it was active last, as {@link System#nanoTime}. */
-    long lastActivityNanos() {
-        return lastActivityNanos;
     }
 
     /**
@@ -131,10 +123,10 @@ final class IdleTimeout {
             session.channel().close();
             return;
         }
-        if (session.isBusy() || session.login().isEmpty()) {
+        if (executor.isBusy() || session.login().isEmpty()) {
             return;
         }
-        long idleNanos = nowNanos - lastActivityNanos;
+        long idleNanos = nowNanos - session.client().lastActivityNanos();
         if (idleNanos > limit(times).toNanos()) {
             session.context().metrics().idleCuts.increment();
             log.debug(
@@ -143,13 +135,14 @@ final class IdleTimeout {
                     Duration.ofNanos(idleNanos).toMillis());
             hangUp();
         } else if (idleNanos > restAfter(times, pressed).toNanos()) {
-            session.rest();
+            executor.rest();
         }
     }
 
     private boolean holdsMemoryOfOthers(Duration limit, long nowNanos) {
-        return session.isBusy()
-                ? session.longStatement()
+        return executor.isBusy()
+                ? executor.active()
+                        .longStatement()
                         .filter(statement -> statement.blocksOthersLongerThan(limit, nowNanos))
                         .isPresent()
                 : session.memory().blocksOthersLongerThan(limit, nowNanos);
@@ -188,7 +181,7 @@ final class IdleTimeout {
                 .flatMap(engine -> engine.family().sessions().idleTooLong())
                 .map(words -> new ErrPacket(4031, "HY000", words));
         if (reason.isPresent()) {
-            session.refuseAndClose(reason.get(), 0);
+            session.client().refuseAndClose(reason.get(), 0);
         } else {
             session.channel().close();
         }

@@ -48,8 +48,8 @@ public final class IdleWatch {
     private void look(boolean pressed) {
         pool.look();
         long now = System.nanoTime();
-        for (ProxySession session : sessions.all()) {
-            session.channel().eventLoop().execute(() -> session.idleness().look(now, pressed));
+        for (SessionHandle session : sessions.all()) {
+            session.eventLoop().execute(() -> session.checkIdle(now, pressed));
         }
     }
 }

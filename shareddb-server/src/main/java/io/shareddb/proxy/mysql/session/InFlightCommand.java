@@ -1,6 +1,7 @@
 package io.shareddb.proxy.mysql.session;
 
 import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.log.io.FailureText;
 import io.shareddb.log.position.Gtid;
 import io.shareddb.protocol.capability.Capability;
@@ -40,7 +41,33 @@ final class InFlightCommand implements ResponseStream.Sink {
 
     private static final Logger log = LoggerFactory.getLogger(InFlightCommand.class);
 
-    private final ProxySession session;
+    /** Receives the response, and the events that end it. */
+    interface Listener {
+        /** Passes {@code packets}, which this method owns, to the client. */
+        void relay(ByteBuf packets);
+
+        /** The response contains {@code error}. */
+        void failed(ErrPacket error);
+
+        /** The response is complete. */
+        void answered(InFlightCommand done);
+
+        /** This follower's engine refused the command without executing it. */
+        void needsLeader(InFlightCommand refused);
+
+        /** A former leader refused the command without executing it. */
+        void notExecuted(InFlightCommand refused);
+
+        /** The response cannot be completed, and the client has to be told {@code outcome}. */
+        void abandon(InFlightCommand open, Outcome outcome);
+
+        /** The command failed, and the session has to close without an error packet. */
+        void hangUp(InFlightCommand open);
+    }
+
+    private final Session session;
+    private final SessionOrigin origin;
+    private final Listener listener;
     private final Request request;
     private final Backend backend;
     private final ResponseStream stream;
@@ -54,14 +81,23 @@ final class InFlightCommand implements ResponseStream.Sink {
     private boolean hasResult;
     private @Nullable Gtid held;
     private boolean resolving;
+    private boolean detached;
     private final long beganNanos = System.nanoTime();
     private long heldNanos;
     private long rowsChanged;
     private boolean fullScan;
     private @Nullable ObservedWaits observed;
 
-    InFlightCommand(ProxySession session, Request request, Backend backend, ResponseStream.Form form) {
+    InFlightCommand(
+            Session session,
+            SessionOrigin origin,
+            Listener listener,
+            Request request,
+            Backend backend,
+            ResponseStream.Form form) {
         this.session = session;
+        this.origin = origin;
+        this.listener = listener;
         this.request = request;
         this.backend = backend;
         this.stream = new ResponseStream(
@@ -136,6 +172,11 @@ final class InFlightCommand implements ResponseStream.Sink {
                 : new SessionState.Reported(known == null ? Map.of() : known, stateChanged, explained);
     }
 
+    /** Drops the results of pending waits, because the session no longer follows this response. */
+    void detach() {
+        detached = true;
+    }
+
     /** An OK with a known GTID waits for the log. */
     boolean isHeld() {
         return held != null;
@@ -143,7 +184,7 @@ final class InFlightCommand implements ResponseStream.Sink {
 
     @Override
     public void bytes(ByteBuf packets) {
-        session.writeToClient(packets);
+        listener.relay(packets);
     }
 
     @Override
@@ -162,7 +203,7 @@ final class InFlightCommand implements ResponseStream.Sink {
             session.state().selectedAt(backend.route().link());
         }
         if (!hasResult && backend.route().local()) {
-            session.origin().executed(request);
+            origin.executed(request);
         }
         hasResult = true;
         @Nullable String committed = null;
@@ -176,7 +217,7 @@ final class InFlightCommand implements ResponseStream.Sink {
                 } else if (variable.name().equals(ProgramState.CHANGED)) {
                     session.state().programs().announced();
                 } else if (session.context().engine().isFenced(variable.name(), variable.value())) {
-                    session.fenced(variable.name());
+                    fenced(variable.name());
                     return false;
                 } else if (request.sql().isEmpty()) {
                     noteVariable(variable);
@@ -211,6 +252,18 @@ final class InFlightCommand implements ResponseStream.Sink {
         return passes;
     }
 
+    /** Closes the session before it can do harm, because a statement has bypassed the policy. */
+    private void fenced(String variable) {
+        log.warn("session {} changed {} indirectly and is being closed", session.id(), variable);
+        if (!detached) {
+            session.client()
+                    .refuseAndClose(
+                            ProxyErrors.refused(new StatementPolicy.Refusal(
+                                    "a change of " + variable, "this session's writes would not be replicated")),
+                            (stream.lastSequence() + 1) & 0xff);
+        }
+    }
+
     /** False if the OK has to wait until the log has {@code committed}. */
     private boolean passesGate(@Nullable String committed, long seq) {
         Backend.Route route = backend.route();
@@ -241,7 +294,7 @@ final class InFlightCommand implements ResponseStream.Sink {
                 .thenComposeAsync(
                         recorded -> spreadVariables(), backend.channel().eventLoop())
                 .whenComplete((done, failure) -> backend.channel().eventLoop().execute(() -> {
-                    if (session.inFlight() != this) {
+                    if (detached) {
                         return; // the client has gone, or the connection has
                     }
                     backend.channel().config().setAutoRead(true);
@@ -261,7 +314,7 @@ final class InFlightCommand implements ResponseStream.Sink {
             return CompletableFuture.completedFuture(null);
         }
         long seq = session.context().cluster().history().committedSeq();
-        return OtherNodes.ask(session, "SHOW SHAREDDB VARIABLES " + seq, ProxyStatements.PEER_WAIT)
+        return OtherNodes.ask(session, "SHOW SHAREDDB VARIABLES " + seq, OtherNodes.PEER_WAIT)
                 .thenRun(() -> {});
     }
 
@@ -335,7 +388,7 @@ final class InFlightCommand implements ResponseStream.Sink {
         if (context.gate().isCommitted(gtid)) {
             context.metrics().passedOks.increment();
             context.metrics().gateWaited(0);
-            session.origin().committed(gtid);
+            origin.committed(gtid);
             return true;
         }
         long since = System.nanoTime();
@@ -350,11 +403,11 @@ final class InFlightCommand implements ResponseStream.Sink {
 
     private void judged(Gtid gtid, long since, boolean committed) {
         if (committed) {
-            session.origin().committed(gtid);
+            origin.committed(gtid);
         }
         heldNanos = System.nanoTime() - since;
         session.context().metrics().gateWaited(heldNanos);
-        if (session.inFlight() != this || resolving) {
+        if (detached || resolving) {
             return; // the client has gone, or the connection has
         }
         take(CommitPolicy.onLogAnswer(committed, records));
@@ -366,14 +419,14 @@ final class InFlightCommand implements ResponseStream.Sink {
                 held = null;
                 backend.channel().config().setAutoRead(true);
                 stream.release();
-                session.flush();
+                session.client().flush();
             }
             case STORE_VARIABLES -> {
                 held = null;
                 recordVariables();
             }
             case RESOLVE -> resolve();
-            case REPORT_UNKNOWN -> session.losses().end(this, Outcome.UNKNOWN);
+            case REPORT_UNKNOWN -> listener.abandon(this, Outcome.UNKNOWN);
         }
     }
 
@@ -396,7 +449,7 @@ final class InFlightCommand implements ResponseStream.Sink {
     }
 
     private void resolved(CommitResolution.Result result) {
-        if (session.inFlight() != this) {
+        if (detached) {
             stream.cancel(); // the client has gone
             return;
         }
@@ -408,13 +461,13 @@ final class InFlightCommand implements ResponseStream.Sink {
             case COMMITTED -> {
                 held = null;
                 stream.release();
-                session.flush();
-                if (session.inFlight() == this) { // there was more to come, and it will not
-                    session.losses().end(this, Outcome.UNKNOWN);
+                session.client().flush();
+                if (!detached) { // there was more to come, and it will not
+                    listener.abandon(this, Outcome.UNKNOWN);
                 }
             }
-            case DROPPED -> session.losses().end(this, Outcome.ROLLED_BACK);
-            case UNKNOWN -> session.losses().end(this, Outcome.UNKNOWN);
+            case DROPPED -> listener.abandon(this, Outcome.ROLLED_BACK);
+            case UNKNOWN -> listener.abandon(this, Outcome.UNKNOWN);
         }
     }
 
@@ -422,31 +475,29 @@ final class InFlightCommand implements ResponseStream.Sink {
     public boolean error(ErrPacket error, boolean untouched) {
         failed = true;
         interrupted = ProxyErrors.escapesHandlers(error);
-        session.tokens().failed(error);
+        listener.failed(error);
         session.state().diagnosed(true);
-        if (session.isKilled() && !session.isPeer()) {
-            session.recorder().failed(request);
-            session.close(); // without a word, as engines do
+        if (session.client().isKilled() && !session.isPeer()) {
+            listener.hangUp(this); // without a word, as engines do
             return false;
         }
         if (backend.route().link() == ConnectionRole.READER && untouched && isForLeader(error) && !request.large()) {
             backend.answered();
             request.refusedLocally(true);
-            session.reroute(request);
+            listener.needsLeader(this);
             return false;
         }
         if (!backend.route().local() && untouched && ProxyErrors.isNotLeading(error)) {
             backend.answered();
-            session.losses().notExecuted(this);
+            listener.notExecuted(this);
             return false;
         }
         if (!backend.route().local() && (ProxyErrors.isOutcomeUnknown(error) || ProxyErrors.isConnectionLost(error))) {
-            session.losses().suspect(request);
-            session.endAfterCommand();
+            request.fingerprint().ifPresent(session.context().suspects()::lost);
+            session.client().endAfterCommand();
         }
         if (!backend.route().local() && ProxyErrors.isConnectionLost(error)) {
-            session.recorder().failed(request);
-            session.close(); // the client's driver reports that error by itself
+            listener.hangUp(this); // the client's driver reports that error by itself
             return false;
         }
         // A routine can raise any error after it has changed the session.
@@ -470,7 +521,9 @@ final class InFlightCommand implements ResponseStream.Sink {
 
     @Override
     public void localInfile() {
-        session.forwarder().passFile(this);
+        session.client().flush();
+        session.channel().config().setAutoRead(true);
+        session.client().commands().passFile(stream.lastSequence(), stream.shift());
     }
 
     @Override
@@ -498,8 +551,7 @@ final class InFlightCommand implements ResponseStream.Sink {
         if (!suspects.isEmpty() && (!failed || backend.route().local())) {
             request.fingerprint().ifPresent(suspects::answered);
         }
-        session.recorder().answered(this);
-        session.finished(this);
+        listener.answered(this);
     }
 
     @Override

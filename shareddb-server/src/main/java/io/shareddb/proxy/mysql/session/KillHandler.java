@@ -1,19 +1,12 @@
 package io.shareddb.proxy.mysql.session;
 
-import io.shareddb.engine.mysql.flavor.StatementPolicy;
-import io.shareddb.engine.mysql.sql.ClientCharset;
 import io.shareddb.protocol.packet.ErrPacket;
-import io.shareddb.protocol.packet.OkPacket;
-import io.shareddb.protocol.relay.ResponseStream;
-import io.shareddb.protocol.wire.CommandCode;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
 import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import io.shareddb.proxy.mysql.sql.KillStatement;
 import io.shareddb.proxy.mysql.sql.SessionReferences;
-import io.shareddb.proxy.mysql.sql.Statement;
-import io.shareddb.proxy.mysql.sql.StatementClassifier;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -23,7 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * Ends sessions or their statements for {@code KILL}. Sessions of this node are looked up here, others at the other
@@ -36,60 +28,26 @@ import java.util.function.Supplier;
 final class KillHandler {
     private static final int SECONDS = 5;
 
-    private final ProxySession session;
+    private final Session session;
 
-    KillHandler(ProxySession session) {
+    KillHandler(Session session) {
         this.session = session;
     }
 
-    /** Executes {@code kill}, the command at hand, and answers it. */
-    void kill(KillStatement kill) {
+    /** Executes {@code kill}. Completes on the session's event loop. */
+    CompletionStage<Reply> kill(KillStatement kill) {
         if (isOwn(kill)) {
-            killSelf(kill.queryOnly());
-            return;
+            return CompletableFuture.completedFuture(
+                    kill.queryOnly()
+                            ? new Reply.Failure(ProxyErrors.interrupted())
+                            : new Reply.Fatal(ProxyErrors.killed()));
         }
-        end(kill).thenAccept(error -> {
-            if (error.isPresent()) {
-                session.reply(error.get());
-            } else {
-                session.reply(OkPacket.of(session.state().lastStatus()));
-            }
-        });
-    }
-
-    /** The same once the engine has computed the id, in the client's session. */
-    void kill(KillStatement.Computed kill) {
-        String sql = "SELECT CAST((" + kill.id() + ") AS SIGNED) LIMIT 1";
-        Statement query = StatementClassifier.classify(sql, session.state().backslashEscapes());
-        if (query.kind() != Statement.Kind.READ || query.pins()) {
-            session.reply(ProxyErrors.refused(new StatementPolicy.Refusal(
-                    "KILL with this expression", "it may have side effects; compute the id first")));
-            return;
-        }
-        session.start(new Request(CommandCode.QUERY, query, "", ResponseStream.Form.RESULTS, null, false)
-                .showing(ClientCharset.unmarkTrailingBytes(sql))
-                .askedBy(answer -> answer.error()
-                        .ifPresentOrElse(
-                                session::reply,
-                                () -> kill(new KillStatement(
-                                        answer.value()
-                                                .filter(id -> id.matches("\\d+"))
-                                                .map(Long::parseLong)
-                                                .orElse(0L),
-                                        kill.queryOnly())))));
+        return end(kill).thenApply(error -> error.<Reply>map(Reply.Failure::new).orElse(Reply.OK));
     }
 
     private boolean isOwn(KillStatement kill) {
         long id = kill.connectionId();
         return id == KillStatement.OWN || id == session.id() || (id != 0 && id == session.engineId());
-    }
-
-    private void killSelf(boolean queryOnly) {
-        if (queryOnly) {
-            session.reply(ProxyErrors.interrupted());
-        } else {
-            session.refuseAndClose(ProxyErrors.killed());
-        }
     }
 
     /**
@@ -129,7 +87,7 @@ final class KillHandler {
         long id = kill.connectionId();
         SessionRegistry sessions = session.context().sessions();
         boolean sessionId = SessionRegistry.isSessionId(id);
-        Optional<ProxySession> target = sessionId ? sessions.find(id) : sessions.findByEngineId(id);
+        Optional<SessionHandle> target = sessionId ? sessions.find(id) : sessions.findByEngineId(id);
         CompletionStage<Optional<ErrPacket>> ended = target.isPresent()
                 ? ifPermitted(target.get(), kill)
                 : !sessionId
@@ -143,14 +101,14 @@ final class KillHandler {
 
     // A session of this proxy.
 
-    private CompletionStage<Optional<ErrPacket>> ifPermitted(ProxySession target, KillStatement kill) {
+    private CompletionStage<Optional<ErrPacket>> ifPermitted(SessionHandle target, KillStatement kill) {
         Optional<Accounts.Account> own = session.account();
-        return on(target, () -> CompletableFuture.completedFuture(target.account()))
+        return target.onLoop(() -> CompletableFuture.completedFuture(target.account()))
                 .thenCompose(owner -> own.isEmpty() || owner.isEmpty()
                         ? CompletableFuture.completedFuture(false)
                         : mayKill(own.get(), owner.get()))
                 .thenCompose(permitted -> permitted
-                        ? on(target, () -> end(target, kill.queryOnly()))
+                        ? target.onLoop(() -> target.kill(kill.queryOnly()))
                         : CompletableFuture.completedFuture(Optional.of(ProxyErrors.notOwner(kill.connectionId()))));
     }
 
@@ -160,26 +118,9 @@ final class KillHandler {
                 : session.context().accounts().mayKill(own, owner);
     }
 
-    /** On the event loop of {@code target}. */
-    static <T> CompletionStage<T> on(ProxySession target, Supplier<CompletionStage<T>> action) {
-        return CompletableFuture.supplyAsync(action, target.channel().eventLoop())
-                .thenCompose(stage -> stage);
-    }
-
-    /** On the event loop of {@code target}. */
-    static CompletionStage<Optional<ErrPacket>> end(ProxySession target, boolean queryOnly) {
-        Optional<Backend> executing = target.executing();
-        Optional<SessionLogin> login = target.login();
-        if (!queryOnly) {
-            target.kill();
-        }
-        return executing.isEmpty() || login.isEmpty()
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : end(target, executing.get(), login.get(), queryOnly);
-    }
-
-    private static CompletionStage<Optional<ErrPacket>> end(
-            ProxySession target, Backend executing, SessionLogin login, boolean queryOnly) {
+    /** Ends the statement that {@code executing} runs for {@code target}. On the event loop of {@code target}. */
+    static CompletionStage<Optional<ErrPacket>> interrupt(
+            Session target, Backend executing, SessionLogin login, boolean queryOnly) {
         ProxyContext context = target.context();
         executing.useNoMore();
         KillStatement kill = new KillStatement(executing.threadId(), queryOnly);

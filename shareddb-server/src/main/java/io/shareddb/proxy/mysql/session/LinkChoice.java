@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes a session and its command to the {@link Router}. Event loop only; changes nothing. */
 final class LinkChoice implements Router.Facts {
-    private final ProxySession session;
+    private final Session session;
 
-    LinkChoice(ProxySession session) {
+    LinkChoice(Session session) {
         this.session = session;
     }
 

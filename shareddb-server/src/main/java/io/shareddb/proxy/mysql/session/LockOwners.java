@@ -1,8 +1,6 @@
 package io.shareddb.proxy.mysql.session;
 
 import io.shareddb.protocol.packet.TextRow;
-import io.shareddb.proxy.mysql.backend.Backend;
-import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,10 +22,10 @@ final class LockOwners {
     private LockOwners() {}
 
     /** Returns the ids of sessions by the ids of engine connections. Completes on the event loop of {@code asker}. */
-    static CompletionStage<Map<Long, Long>> all(ProxySession asker) {
+    static CompletionStage<Map<Long, Long>> all(Session asker) {
         return here(asker.context().sessions())
                 .thenCombineAsync(
-                        OtherNodes.ask(asker, QUESTION, ProxyStatements.PEER_WAIT),
+                        OtherNodes.ask(asker, QUESTION, OtherNodes.PEER_WAIT),
                         (own, others) -> resolve(
                                 Stream.concat(own.stream(), others.stream()).toList()),
                         asker.channel().eventLoop());
@@ -54,17 +52,14 @@ final class LockOwners {
      */
     static CompletionStage<List<TextRow>> here(SessionRegistry sessions) {
         List<CompletableFuture<Optional<TextRow>>> rows = sessions.all().stream()
-                .map(session -> CompletableFuture.supplyAsync(
-                        () -> row(session), session.channel().eventLoop()))
+                .map(session -> CompletableFuture.supplyAsync(() -> row(session), session.eventLoop()))
                 .toList();
         return CompletableFuture.allOf(rows.toArray(CompletableFuture[]::new))
                 .thenApply(done ->
                         rows.stream().flatMap(row -> row.join().stream()).toList());
     }
 
-    private static Optional<TextRow> row(ProxySession session) {
-        return Optional.ofNullable(session.links().at(ConnectionRole.WRITER))
-                .map(Backend::threadId)
-                .map(connection -> TextRow.of(connection.toString(), Long.toString(session.id())));
+    private static Optional<TextRow> row(SessionHandle session) {
+        return session.writerId().map(connection -> TextRow.of(connection.toString(), Long.toString(session.id())));
     }
 }

@@ -12,6 +12,7 @@ import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +39,8 @@ final class LongStatement {
         RELEASED
     }
 
-    private final ProxySession session;
+    private final Session session;
+    private final Consumer<Request> executor;
     private final int command;
     private final int textOffset;
     private final LongStatementCheck check;
@@ -51,19 +53,22 @@ final class LongStatement {
     /**
      * Requests memory for the command that waits in the session's {@link CommandStream}.
      *
+     * @param executor receives the command after it has passed the check
      * @param textOffset of the statement in the payload
      */
-    LongStatement(ProxySession session, int command, int textOffset, LongStatementCheck check) {
+    LongStatement(Session session, Consumer<Request> executor, int command, int textOffset, LongStatementCheck check) {
         ByteBudget budget = session.context().memory().longStatements();
-        OptionalInt bytes = session.commands().largeBytes();
+        OptionalInt bytes = session.client().commands().largeBytes();
         this.session = session;
+        this.executor = executor;
         this.command = command;
         this.textOffset = textOffset;
         this.check = check;
         this.packets = new HeldPackets(session.channel().alloc());
         this.maxBytes = Math.min(budget.maxBytes(), 1 << 30);
         // Two statements that reserved packet by packet could wait for each other.
-        this.room = budget.reserve(bytes.isPresent() ? bytes.getAsInt() : maxBytes, false, session::resumeLater);
+        this.room =
+                budget.reserve(bytes.isPresent() ? bytes.getAsInt() : maxBytes, false, session.client()::resumeLater);
     }
 
     /** Begins to receive if the memory has been granted. */
@@ -72,7 +77,7 @@ final class LongStatement {
             state = State.RECEIVING;
             admittedNanos = System.nanoTime();
             session.channel().config().setAutoRead(true);
-            session.commands().passLarge();
+            session.client().commands().passLarge();
         }
     }
 
@@ -107,9 +112,9 @@ final class LongStatement {
 
     /** Checks the statement, which is complete now, and then executes or refuses it. */
     void received() {
-        session.updateReading();
+        session.client().updateReading();
         if (state == State.DISCARDING) {
-            session.reply(ProxyErrors.statementTooLong(maxBytes));
+            session.client().reply(ProxyErrors.statementTooLong(maxBytes));
             return;
         }
         state = State.CHECKING;
@@ -125,16 +130,16 @@ final class LongStatement {
             release();
         } else if (verdict == null) {
             log.warn("closing session {}: its statement could not be checked", session.id(), failure);
-            session.close();
+            session.client().close();
         } else if (verdict.refusal().isPresent()) {
-            session.reply(verdict.refusal().get());
+            session.client().reply(verdict.refusal().get());
         } else if (command == CommandCode.QUERY) {
-            session.start(new Request(command, verdict.statement(), "", Form.RESULTS, null, true)
+            executor.accept(new Request(command, verdict.statement(), "", Form.RESULTS, null, true)
                     .usingInsertId(verdict.usesInsertId()));
         } else {
             Statement preparation = Statement.of(Statement.Kind.READ, Statement.Target.LEADER)
                     .leaving(SessionPin.Reason.LONG_STATEMENT);
-            session.start(
+            executor.accept(
                     new Request(command, preparation, "", Form.PREPARED, null, true).preparing(verdict.statement()));
         }
     }

@@ -11,6 +11,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Asks the proxies of all other nodes at once, as the account of a session. Event loop only. */
 final class OtherNodes {
+    /** How long a statement waits for the answers of other nodes. */
+    static final Duration PEER_WAIT = Duration.ofSeconds(3);
+
     private OtherNodes() {}
 
     /**
@@ -18,7 +21,7 @@ final class OtherNodes {
      *
      * @return never fails; completes on the session's event loop
      */
-    static CompletionStage<List<TextRow>> ask(ProxySession session, String question, Duration limit) {
+    static CompletionStage<List<TextRow>> ask(Session session, String question, Duration limit) {
         List<CompletableFuture<List<TextRow>>> answers = session.login().stream()
                 .flatMap(login -> session.context().cluster().otherEndpoints().stream()
                         .map(node -> ask(session, login, node, question)))
@@ -33,7 +36,7 @@ final class OtherNodes {
     }
 
     private static CompletableFuture<List<TextRow>> ask(
-            ProxySession session, SessionLogin login, InetSocketAddress node, String question) {
+            Session session, SessionLogin login, InetSocketAddress node, String question) {
         return SideConnection.toPeer(session.context(), node, login, true)
                 .query(session.channel().eventLoop(), question)
                 .exceptionally(unreachable -> List.of())

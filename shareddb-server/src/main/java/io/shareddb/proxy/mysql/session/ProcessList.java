@@ -5,7 +5,6 @@ import io.shareddb.protocol.packet.ColumnDefinition;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.mysql.auth.SessionLogin;
-import io.shareddb.proxy.mysql.backend.Backend;
 import io.shareddb.proxy.mysql.cluster.LocalEngine;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -60,11 +59,11 @@ final class ProcessList {
                     ", TIME_MS DECIMAL(22,3) PATH '$[8]'",
                     ", INFO_BINARY BLOB PATH '$[7]', TID BIGINT PATH '$[9]'"));
 
-    private final ProxySession session;
+    private final Session session;
     private final @Nullable String asked;
 
     /** @param asked the statement that {@code session} executes to get the list, one character for each byte */
-    ProcessList(ProxySession session, String asked) {
+    ProcessList(Session session, String asked) {
         this.session = session;
         this.asked = ProcessEntry.info(asked.getBytes(StandardCharsets.ISO_8859_1));
     }
@@ -102,9 +101,8 @@ final class ProcessList {
     CompletionStage<List<ProcessEntry>> here() {
         ProxyContext context = session.context();
         List<CompletableFuture<Optional<ProcessEntry>>> described = new ArrayList<>();
-        for (ProxySession other : context.sessions().all()) {
-            described.add(CompletableFuture.supplyAsync(
-                    () -> entry(other), other.channel().eventLoop()));
+        for (SessionHandle other : context.sessions().all()) {
+            described.add(CompletableFuture.supplyAsync(other::processEntry, other.eventLoop()));
         }
         String user = session.account().map(account -> account.user()).orElse("");
         return CompletableFuture.allOf(described.toArray(CompletableFuture[]::new))
@@ -113,26 +111,6 @@ final class ProcessList {
                         .filter(entry -> states.containsKey(0L) || entry.user().equals(user))
                         .map(entry -> entry.in(states.getOrDefault(entry.executedBy(), entry.state())))
                         .toList());
-    }
-
-    /** Empty before the login and after the end. On the event loop of {@code session}. */
-    private static Optional<ProcessEntry> entry(ProxySession session) {
-        Request request = session.current();
-        Optional<Backend> executing = session.executing();
-        String database = session.state().journal().database();
-        return session.account()
-                .filter(account -> !session.isClosed())
-                .map(account -> new ProcessEntry(
-                        session.id(),
-                        session.isPeer(),
-                        account.user(),
-                        session.clientAddress(),
-                        database.isEmpty() ? null : database,
-                        session.isDumping() ? "Binlog Dump" : request == null ? "Sleep" : "Query",
-                        session.millisInState(),
-                        request == null || executing.isPresent() ? "" : "Waiting for a node that can execute it",
-                        request == null ? null : ShownStatement.whole(request),
-                        executing.map(Backend::threadId).orElse(0L)));
     }
 
     private CompletionStage<Map<Long, String>> states() {

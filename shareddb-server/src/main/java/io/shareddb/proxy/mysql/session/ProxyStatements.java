@@ -1,10 +1,9 @@
 package io.shareddb.proxy.mysql.session;
 
-import io.netty.channel.EventLoop;
 import io.shareddb.cluster.role.RoleView;
 import io.shareddb.log.NodeId;
 import io.shareddb.protocol.packet.ColumnDefinition;
-import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.protocol.packet.TextResult;
 import io.shareddb.protocol.packet.TextRow;
 import io.shareddb.proxy.config.ProxyMetrics;
@@ -19,19 +18,18 @@ import io.shareddb.proxy.mysql.sql.ProxyStatement;
 import io.shareddb.proxy.mysql.sql.SessionPin;
 import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** Executes what is about the proxy itself. Event loop only. */
 final class ProxyStatements {
-    /** How long a statement waits for what other nodes add to it. */
-    static final Duration PEER_WAIT = Duration.ofSeconds(3);
 
     private static final String CONSISTENCY = "shareddb_consistency";
     private static final String SEQ = "shareddb_seq";
@@ -40,65 +38,69 @@ final class ProxyStatements {
     private static final String LAST_ENGINE = "shareddb_last_engine";
     private static final String SESSIONS = "sessions";
 
-    private final ProxySession session;
+    private final Session session;
 
-    ProxyStatements(ProxySession session) {
+    ProxyStatements(Session session) {
         this.session = session;
     }
 
     /**
-     * Answers {@code statement}; false if it names what there is not, and the engine will say so.
+     * Executes {@code statement}. The reply completes on the event loop.
      *
      * @param text as it was sent, one character for each byte
+     * @return empty if the statement is unknown here, so that an engine has to answer it
      */
-    boolean execute(ProxyStatement statement, String text) {
-        if (statement instanceof ProxyStatement.ShowStatus) {
-            reply(status());
-            return true;
-        }
+    Optional<CompletionStage<Reply>> execute(ProxyStatement statement, String text) {
+        boolean peer = session.isPeer();
         if (statement instanceof ProxyStatement.Barrier) {
-            return session.isPeer() && barrier();
+            return peer ? Optional.of(barrier()) : Optional.empty();
         }
         if (statement instanceof ProxyStatement.AdoptVariables adopt) {
-            return session.isPeer() && adoptVariables(adopt.seq());
+            return peer ? Optional.of(adoptVariables(adopt.seq())) : Optional.empty();
         }
         if (statement instanceof ProxyStatement.Sessions) {
-            return session.isPeer() && sessions();
+            return peer ? Optional.of(sessions()) : Optional.empty();
         }
         if (statement instanceof ProxyStatement.Writers) {
-            return session.isPeer() && writers();
+            return peer ? Optional.of(writers()) : Optional.empty();
         }
         if (statement instanceof ProxyStatement.ShowProcessList asked) {
-            return !session.isPeer() && showProcessList(text, asked.full());
+            return peer ? Optional.empty() : Optional.of(showProcessList(text, asked.full()));
         }
         if (statement instanceof ProxyStatement.ThreadsConnected) {
-            threadsConnected();
-            return true;
+            return Optional.of(threadsConnected());
+        }
+        return executeNow(statement).map(CompletableFuture::completedFuture);
+    }
+
+    private Optional<Reply> executeNow(ProxyStatement statement) {
+        if (statement instanceof ProxyStatement.ShowStatus) {
+            return Optional.of(new Reply.Result(status()));
         }
         if (statement instanceof ProxyStatement.TlsStatus asked) {
             Rows rows = new Rows();
             rows.add(
                     asked.cipher() ? "Ssl_cipher" : "Ssl_version",
                     ClientTls.describe(session.channel(), asked.cipher()));
-            reply(rows.result());
-            return true;
+            return Optional.of(new Reply.Result(rows.result()));
         }
         if (statement instanceof ProxyStatement.Select select) {
             if (session.isPeer()
                     && select.variable().equals(SEQ)
                     && (session.state().stateLost() || session.state().transactionLost())) {
-                session.reply(ProxyErrors.notLeading()); // the status flags would hide that loss
-                return true;
+                return failure(ProxyErrors.notLeading()); // the status flags would hide that loss
             }
-            Optional<String> value = value(select.variable());
-            value.ifPresent(found -> reply(TextResult.of(select.column(), found)));
-            return value.isPresent();
+            return value(select.variable()).map(found -> new Reply.Result(TextResult.of(select.column(), found)));
         }
-        return statement instanceof ProxyStatement.Assign assign && assign(assign);
+        return statement instanceof ProxyStatement.Assign assign ? assign(assign) : Optional.empty();
     }
 
-    private void reply(TextResult result) {
-        session.reply(result.payloads(session.capabilities(), session.state().lastStatus()));
+    private static Optional<Reply> failure(ErrPacket error) {
+        return Optional.of(new Reply.Failure(error));
+    }
+
+    private static Reply seqResult(long seq) {
+        return new Reply.Result(TextResult.of("seq", Long.toString(seq)));
     }
 
     private Optional<String> value(String variable) {
@@ -131,14 +133,13 @@ final class ProxyStatements {
                 session.state().minSeq(), session.context().cluster().history().committedSeq());
     }
 
-    private boolean assign(ProxyStatement.Assign assign) {
+    private Optional<Reply> assign(ProxyStatement.Assign assign) {
         switch (assign.variable()) {
             case CONSISTENCY -> {
                 Optional<Consistency> wanted = Consistency.of(assign.value());
                 if (wanted.isEmpty() && !assign.value().equalsIgnoreCase("DEFAULT")) {
-                    session.reply(
+                    return failure(
                             ProxyErrors.wrongValue(CONSISTENCY, assign.value(), "eventual, session, node or strong"));
-                    return true;
                 }
                 session.state().consistency(wanted.orElse(null));
             }
@@ -147,29 +148,25 @@ final class ProxyStatements {
                 try {
                     seq = Long.parseLong(assign.value());
                 } catch (NumberFormatException e) {
-                    session.reply(ProxyErrors.wrongValue(MIN_SEQ, assign.value(), "a number from @@shareddb_seq"));
-                    return true;
+                    return failure(ProxyErrors.wrongValue(MIN_SEQ, assign.value(), "a number from @@shareddb_seq"));
                 }
                 session.state().seen(seq);
             }
             case TRACK_SEQ -> {
                 Optional<Boolean> wanted = onOrOff(assign.value());
                 if (wanted.isEmpty()) {
-                    session.reply(ProxyErrors.wrongValue(TRACK_SEQ, assign.value(), "ON or OFF"));
-                    return true;
+                    return failure(ProxyErrors.wrongValue(TRACK_SEQ, assign.value(), "ON or OFF"));
                 }
                 session.state().tracked().seq(wanted.get());
             }
             case SEQ, LAST_ENGINE -> {
-                session.reply(ProxyErrors.readOnlyVariable(assign.variable()));
-                return true;
+                return failure(ProxyErrors.readOnlyVariable(assign.variable()));
             }
             default -> {
-                return false;
+                return Optional.empty();
             }
         }
-        session.reply(OkPacket.of(session.state().lastStatus()));
-        return true;
+        return Optional.of(Reply.OK);
     }
 
     private static Optional<Boolean> onOrOff(String value) {
@@ -180,78 +177,71 @@ final class ProxyStatements {
         };
     }
 
-    private boolean barrier() {
-        EventLoop loop = session.channel().eventLoop();
-        session.context()
+    private CompletionStage<Reply> barrier() {
+        return session.context()
                 .cluster()
                 .history()
                 .readBarrier()
-                .whenComplete((seq, failure) -> loop.execute(() -> {
-                    if (failure == null) {
-                        reply(TextResult.of("seq", Long.toString(seq)));
-                    } else {
-                        session.reply(ProxyErrors.notLeading());
-                    }
-                }));
-        return true;
+                .handleAsync(
+                        (seq, failure) ->
+                                failure == null ? seqResult(seq) : new Reply.Failure(ProxyErrors.notLeading()),
+                        session.channel().eventLoop());
     }
 
-    private boolean adoptVariables(long seq) {
+    private CompletionStage<Reply> adoptVariables(long seq) {
         ClusterAccess cluster = session.context().cluster();
-        var unused = cluster.history()
+        return cluster.history()
                 .whenSeq(seq)
                 .toCompletableFuture()
-                .orTimeout(PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(reached -> cluster.adoptVariables(PEER_WAIT))
+                .orTimeout(OtherNodes.PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(reached -> cluster.adoptVariables(OtherNodes.PEER_WAIT))
                 .toCompletableFuture()
-                .orTimeout(PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-                .whenCompleteAsync(
-                        (done, failure) -> reply(TextResult.of("seq", Long.toString(seq))),
-                        session.channel().eventLoop());
-        return true;
+                .orTimeout(OtherNodes.PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .handleAsync(
+                        (done, failure) -> seqResult(seq), session.channel().eventLoop());
     }
 
     /** The clients of all nodes. */
-    private void threadsConnected() {
-        OtherNodes.ask(session, "SHOW SHAREDDB STATUS", PEER_WAIT).thenAccept(status -> {
-            long elsewhere = status.stream()
-                    .filter(row -> SESSIONS.equals(row.text(0)))
-                    .mapToLong(row -> Long.parseLong(String.valueOf(row.text(1))))
-                    .sum();
-            Rows rows = new Rows();
-            rows.add(
-                    "Threads_connected",
-                    elsewhere + session.context().sessions().clients());
-            reply(rows.result());
-        });
+    private CompletionStage<Reply> threadsConnected() {
+        return OtherNodes.ask(session, "SHOW SHAREDDB STATUS", OtherNodes.PEER_WAIT)
+                .thenApply(status -> {
+                    long elsewhere = status.stream()
+                            .filter(row -> SESSIONS.equals(row.text(0)))
+                            .mapToLong(row -> Long.parseLong(String.valueOf(row.text(1))))
+                            .sum();
+                    Rows rows = new Rows();
+                    rows.add(
+                            "Threads_connected",
+                            elsewhere + session.context().sessions().clients());
+                    return new Reply.Result(rows.result());
+                });
     }
 
-    private boolean writers() {
+    private CompletionStage<Reply> writers() {
         List<ColumnDefinition> columns = Collections.nCopies(LockOwners.COLUMNS, ColumnDefinition.text("id"));
-        LockOwners.here(session.context().sessions())
-                .thenAcceptAsync(
-                        rows -> reply(new TextResult(columns, rows)),
+        return LockOwners.here(session.context().sessions())
+                .thenApplyAsync(
+                        rows -> new Reply.Result(new TextResult(columns, rows)),
                         session.channel().eventLoop());
-        return true;
     }
 
-    private boolean sessions() {
+    private CompletionStage<Reply> sessions() {
         List<ColumnDefinition> columns = Collections.nCopies(ProcessEntry.COLUMNS, ColumnDefinition.text("session"));
-        new ProcessList(session, "")
+        return new ProcessList(session, "")
                 .here()
-                .thenAcceptAsync(
-                        entries -> reply(new TextResult(
+                .thenApplyAsync(
+                        entries -> new Reply.Result(new TextResult(
                                 columns,
                                 entries.stream().map(ProcessEntry::toRow).toList())),
                         session.channel().eventLoop());
-        return true;
     }
 
-    /** Answers the command at hand, which is {@code text}, with the sessions of the cluster. */
-    boolean showProcessList(String text, boolean full) {
+    /** Lists the sessions of the cluster for the statement {@code text}. */
+    CompletionStage<Reply> showProcessList(String text, boolean full) {
         boolean mariaDb = session.context().engine().isMariaDb();
-        new ProcessList(session, text).all().thenAccept(entries -> reply(ProcessList.result(entries, full, mariaDb)));
-        return true;
+        return new ProcessList(session, text)
+                .all()
+                .thenApply(entries -> new Reply.Result(ProcessList.result(entries, full, mariaDb)));
     }
 
     private TextResult status() {

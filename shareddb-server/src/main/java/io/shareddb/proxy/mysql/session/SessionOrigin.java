@@ -16,11 +16,11 @@ final class SessionOrigin {
     private static final int MOST_STATEMENTS = 10;
     private static final int LONGEST_PROGRAM = 64;
 
-    private final ProxySession session;
+    private final Session session;
     private final List<String> statements = new ArrayList<>(0);
     private @Nullable Origin plain;
 
-    SessionOrigin(ProxySession session) {
+    SessionOrigin(Session session) {
         this.session = session;
     }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
  * their text. Texts have one character for each byte. Event loop only.
  */
 final class SessionQueries {
-    private final ProxySession session;
+    private final Session session;
     private final KillHandler kills;
 
     /**
@@ -29,7 +29,7 @@ final class SessionQueries {
      */
     record Preparation(String sql, String template) {}
 
-    SessionQueries(ProxySession session, KillHandler kills) {
+    SessionQueries(Session session, KillHandler kills) {
         this.session = session;
         this.kills = kills;
     }
@@ -67,19 +67,18 @@ final class SessionQueries {
         return new Preparation(ClientCharset.unmarkTrailingBytes(standIn), standIn.equals(sql) ? "" : sql);
     }
 
-    /** Begins {@code request}, which executes {@code prepared} with its template, and which this method owns. */
-    void execute(PreparedStatement prepared, Request request, ByteBuf packet) {
-        Optional<KillStatement.Computed> kill = KillStatement.Computed.parse(prepared.template());
-        if (kill.isPresent()) {
-            String id = kill.get().id().replace("?", "'" + prepared.firstParameter(packet) + "'");
-            request.release();
-            kills.kill(new KillStatement.Computed(id, kill.get().queryOnly()));
-            return;
-        }
-        withClusterState(prepared.template(), prepared.template()).thenAccept(sql -> {
+    /** Returns the {@code KILL} that the execution in {@code packet} stands for, if {@code prepared} is one. */
+    static Optional<KillStatement.Computed> asKill(PreparedStatement prepared, ByteBuf packet) {
+        return KillStatement.Computed.parse(prepared.template())
+                .map(kill -> new KillStatement.Computed(
+                        kill.id().replace("?", "'" + prepared.firstParameter(packet) + "'"), kill.queryOnly()));
+    }
+
+    /** Defines {@code prepared} again from its template, with the cluster's current state. */
+    CompletionStage<Void> refresh(PreparedStatement prepared) {
+        return withClusterState(prepared.template(), prepared.template()).thenAccept(sql -> {
             prepared.redefine(ClientCharset.unmarkTrailingBytes(sql));
             session.links().open().forEach(backend -> backend.uninstall(prepared.id()));
-            session.start(request);
         });
     }
 

@@ -21,7 +21,7 @@ public final class SessionRegistry {
     private static final int FIRST_BIT = 30;
     private static final int COUNTER_BITS = FIRST_BIT - NodeNumber.BITS;
 
-    private final Map<Long, ProxySession> sessions = new ConcurrentHashMap<>();
+    private final Map<Long, SessionHandle> sessions = new ConcurrentHashMap<>();
     private final LoginSlots logins = new LoginSlots();
     private final Map<Long, InetAddress> clients = new ConcurrentHashMap<>();
     private final Map<InetAddress, Integer> perAddress = new ConcurrentHashMap<>();
@@ -48,7 +48,7 @@ public final class SessionRegistry {
     }
 
     /** Registers a new connection. {@code stranger} is its address if that belongs to no known client or node. */
-    public void add(ProxySession session, Optional<InetAddress> stranger) {
+    public void add(SessionHandle session, Optional<InetAddress> stranger) {
         sessions.put(session.id(), session);
         logins.take(session.id(), stranger);
     }
@@ -59,19 +59,19 @@ public final class SessionRegistry {
     }
 
     /** A client has logged in, or is about to: its password was right. */
-    void clientAdmitted(ProxySession session, InetAddress address) {
-        logins.free(session.id());
-        if (clients.putIfAbsent(session.id(), address) == null) {
+    void clientAdmitted(long id, InetAddress address) {
+        logins.free(id);
+        if (clients.putIfAbsent(id, address) == null) {
             perAddress.merge(address, 1, Integer::sum);
         }
     }
 
     /** A peer has logged in. */
-    void peerAdmitted(ProxySession session) {
-        logins.free(session.id());
+    void peerAdmitted(long id) {
+        logins.free(id);
     }
 
-    void remove(ProxySession session) {
+    void remove(SessionHandle session) {
         sessions.remove(session.id(), session);
         logins.free(session.id());
         InetAddress address = clients.remove(session.id());
@@ -90,18 +90,18 @@ public final class SessionRegistry {
         return perAddress.getOrDefault(address, 0);
     }
 
-    Optional<ProxySession> find(long id) {
+    Optional<SessionHandle> find(long id) {
         return Optional.ofNullable(sessions.get(id));
     }
 
     /** The session whose connection to this node's engine has that id there. */
-    Optional<ProxySession> findByEngineId(long id) {
+    Optional<SessionHandle> findByEngineId(long id) {
         return sessions.values().stream()
                 .filter(session -> session.engineId() == id && id != 0)
                 .findFirst();
     }
 
-    public Collection<ProxySession> all() {
+    public Collection<SessionHandle> all() {
         return sessions.values();
     }
 

@@ -33,15 +33,20 @@ final class SessionTokens {
     /** A COMMIT that fails so has logged nothing: syntax, lock wait, deadlock, read-only, XA. */
     private static final Set<Integer> REFUSALS = Set.of(1064, 1205, 1213, 1290, 1399);
 
-    private final ProxySession session;
+    private final Session session;
+    private final ActiveCommand active;
+    private final Backend.Owner owner;
+
     private @Nullable TrackedTransaction transaction;
     private @Nullable Prepared prepared;
 
     /** The step before {@code request} is done; {@code answer} replaces sending it, unless it is null. */
     private record Prepared(Request request, @Nullable Runnable answer) {}
 
-    SessionTokens(ProxySession session) {
+    SessionTokens(Session session, ActiveCommand active, Backend.Owner owner) {
         this.session = session;
+        this.active = active;
+        this.owner = owner;
     }
 
     static boolean answers(ProxyStatement statement) {
@@ -70,7 +75,7 @@ final class SessionTokens {
         }
         InternalQuery.run(backend, transaction.token().marker().sql()).thenAccept(answer -> {
             ErrPacket error = answer.error().orElse(null);
-            prepared = new Prepared(request, error == null ? null : () -> session.fail(error));
+            prepared = new Prepared(request, error == null ? null : () -> active.fail(error));
             done.run();
         });
         return true;
@@ -79,7 +84,7 @@ final class SessionTokens {
     private CompletionStage<Runnable> resolve(ProxyStatement.ShowOutcome question) {
         Optional<TransactionToken> token = TransactionToken.parse(question.token());
         if (token.isEmpty()) {
-            return CompletableFuture.completedFuture(() -> session.fail(ProxyErrors.malformedToken()));
+            return CompletableFuture.completedFuture(() -> active.fail(ProxyErrors.malformedToken()));
         }
         return outcomes()
                 .resolve(token.get())
@@ -111,11 +116,11 @@ final class SessionTokens {
             return false;
         }
         if (request.statement().kind() != Statement.Kind.COMMIT) {
-            session.fail(ProxyErrors.commitsWithoutToken());
+            active.fail(ProxyErrors.commitsWithoutToken());
             return true;
         }
         if (!transaction.beginCommit()) {
-            session.lost(backend);
+            owner.lost(backend);
             return true;
         }
         return false;
@@ -129,7 +134,7 @@ final class SessionTokens {
 
     private void issue(String column, Backend backend) {
         if (!session.state().inTransaction()) {
-            session.fail(ProxyErrors.noToken("no transaction is open; read it directly before COMMIT"));
+            active.fail(ProxyErrors.noToken("no transaction is open; read it directly before COMMIT"));
             return;
         }
         if (transaction == null) {
@@ -140,7 +145,7 @@ final class SessionTokens {
                     .orElse(null);
         }
         if (transaction == null) {
-            session.fail(ProxyErrors.noToken("too many transactions with a commit token are undecided"));
+            active.fail(ProxyErrors.noToken("too many transactions with a commit token are undecided"));
         } else {
             reply(TextResult.of(column, transaction.token().text()));
         }
@@ -149,12 +154,13 @@ final class SessionTokens {
     /** The engine rolls back when its connection closes; the client hears of it as after any such loss. */
     private void rollBack(TrackedTransaction revoked, Backend backend) {
         if (revoked.equals(transaction)) {
-            session.lost(backend);
+            owner.lost(backend);
         }
     }
 
     private void reply(TextResult result) {
-        session.reply(result.payloads(session.capabilities(), session.state().lastStatus()));
+        session.client()
+                .reply(result.payloads(session.capabilities(), session.state().lastStatus()));
     }
 
     /** Whether the answer to a {@code COMMIT} with a token is awaited. It must be heard even if the client has gone. */

@@ -42,7 +42,7 @@ final class SessionVariableTracker {
 
     private static final Pattern VARIABLE = Pattern.compile("(?!tx$)[a-z0-9_]+");
 
-    private final ProxySession session;
+    private final Session session;
     private final SessionState state;
     private final Backend backend;
     private final Runnable then;
@@ -52,7 +52,7 @@ final class SessionVariableTracker {
     private boolean trackersChanged;
 
     /** @param then called when everything is known, perhaps before {@link #keep} returns */
-    SessionVariableTracker(ProxySession session, InFlightCommand done, Runnable then) {
+    SessionVariableTracker(Session session, InFlightCommand done, Runnable then) {
         this.session = session;
         this.state = session.state();
         this.backend = done.backend();
@@ -105,7 +105,7 @@ final class SessionVariableTracker {
             next();
             return;
         }
-        session.idleness().active(); // the connection must not be given back meanwhile
+        session.client().active(); // the connection must not be given back meanwhile
         (backend.route().local() ? InternalQuery.ping(backend) : askLeaderForSeq()).thenAccept(answer -> {
             if (answer.error().isPresent()) {
                 lost();
@@ -118,7 +118,7 @@ final class SessionVariableTracker {
 
     /** Reads have to see what a statement committed before it failed. */
     private CompletionStage<InternalQuery.Answer> askLeaderForSeq() {
-        session.idleness().active();
+        session.client().active();
         return InternalQuery.run(backend, "SELECT @@" + TrackedChanges.SEQ).thenApply(answer -> {
             answer.value().map(Long::parseLong).ifPresent(session::seen);
             return answer;
@@ -148,7 +148,7 @@ final class SessionVariableTracker {
             settled();
             return;
         }
-        session.idleness().active(); // the connection must not be given back meanwhile
+        session.client().active(); // the connection must not be given back meanwhile
         InternalQuery.run(backend, ProgramState.QUESTION).thenAccept(answer -> {
             answer.value().ifPresent(state.programs()::told);
             settled();

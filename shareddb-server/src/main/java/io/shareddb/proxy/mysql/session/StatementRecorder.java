@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * what their engine did is remembered. Event loop only.
  */
 final class StatementRecorder {
-    private final ProxySession session;
+    private final Session session;
 
-    StatementRecorder(ProxySession session) {
+    StatementRecorder(Session session) {
         this.session = session;
     }
 

@@ -1,8 +1,6 @@
 package io.shareddb.proxy.mysql.session;
 
 import io.shareddb.cluster.role.Clients.Work;
-import io.shareddb.proxy.mysql.backend.Backend;
-import io.shareddb.proxy.mysql.backend.ConnectionRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,25 +17,21 @@ public final class WorkCount {
     /** Asks each session on its event loop: a command that begins there later has seen the role of now. */
     public CompletionStage<Work> now() {
         List<CompletableFuture<Work>> answers = new ArrayList<>();
-        for (ProxySession session : sessions.all()) {
+        for (SessionHandle session : sessions.all()) {
             CompletableFuture<Work> answer = new CompletableFuture<>();
-            session.channel().eventLoop().execute(() -> answer.complete(of(session)));
+            session.eventLoop().execute(() -> answer.complete(of(session)));
             answers.add(answer);
         }
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenApply(all -> answers.stream().map(CompletableFuture::join).reduce(new Work(0, 0), WorkCount::sum));
     }
 
-    private static Work of(ProxySession session) {
-        Backend writer = session.links().at(ConnectionRole.WRITER);
-        if (session.isClosed() || writer == null || !writer.route().local()) {
-            return new Work(0, 0);
-        }
-        InFlightCommand open = session.inFlight();
-        if (open != null && open.backend() == writer) {
-            return new Work(1, 0);
-        }
-        return new Work(0, session.state().inTransaction() ? 1 : 0);
+    private static Work of(SessionHandle session) {
+        return switch (session.load()) {
+            case NONE -> new Work(0, 0);
+            case EXECUTING -> new Work(1, 0);
+            case IN_TRANSACTION -> new Work(0, 1);
+        };
     }
 
     private static Work sum(Work a, Work b) {

@@ -1,0 +1,192 @@
+package io.shareddb.proxy.mysql.session;
+
+import io.netty.channel.EventLoop;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.state.SessionState;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link SessionHandle} of a session of this proxy. */
+final class RegisteredSession implements SessionHandle {
+    private final Session session;
+    private final CommandExecutor executor;
+    private final ActiveCommand active;
+    private final IdleTimeout idleness;
+
+    RegisteredSession(Session session, CommandExecutor executor, IdleTimeout idleness) {
+        this.session = session;
+        this.executor = executor;
+        this.active = executor.active();
+        this.idleness = idleness;
+    }
+
+    @Override
+    public long id() {
+        return session.id();
+    }
+
+    @Override
+    public EventLoop eventLoop() {
+        return session.channel().eventLoop();
+    }
+
+    @Override
+    public boolean isPeer() {
+        return session.isPeer();
+    }
+
+    @Override
+    public long engineId() {
+        return session.engineId();
+    }
+
+    @Override
+    public Optional<Accounts.Account> account() {
+        return session.account();
+    }
+
+    @Override
+    public Optional<Long> writerId() {
+        return session.links().writer().map(Backend::threadId);
+    }
+
+    @Override
+    public void checkIdle(long nowNanos, boolean pressed) {
+        idleness.look(nowNanos, pressed);
+    }
+
+    @Override
+    public void roleChanged() {
+        executor.roleChanged();
+    }
+
+    @Override
+    public boolean executesFor(long nanos) {
+        InFlightCommand open = active.inFlight();
+        return open != null && System.nanoTime() - open.beganNanos() > nanos;
+    }
+
+    @Override
+    public void observe(LongFunction<@Nullable Observation> engine) {
+        InFlightCommand open = active.inFlight();
+        Observation seen = open == null || !open.backend().route().local()
+                ? null
+                : engine.apply(open.backend().threadId());
+        if (open != null && seen != null) {
+            open.observe(seen);
+        }
+    }
+
+    @Override
+    public Optional<ProcessEntry> processEntry() {
+        Request request = active.current();
+        Optional<Backend> executing = executing();
+        String database = session.state().journal().database();
+        return session.account()
+                .filter(account -> !session.isClosed())
+                .map(account -> new ProcessEntry(
+                        session.id(),
+                        session.isPeer(),
+                        account.user(),
+                        session.clientAddress(),
+                        database.isEmpty() ? null : database,
+                        session.client().isDumping() ? "Binlog Dump" : request == null ? "Sleep" : "Query",
+                        millisInState(),
+                        request == null || executing.isPresent() ? "" : "Waiting for a node that can execute it",
+                        request == null ? null : ShownStatement.whole(request),
+                        executing.map(Backend::threadId).orElse(0L)));
+    }
+
+    @Override
+    public Optional<SessionActivity> activity() {
+        Request request = active.current();
+        SessionState state = session.state();
+        Backend working = executing().orElse(session.links().at(ConnectionRole.WRITER));
+        String database = state.journal().database();
+        long transactionMillis = state.inTransaction()
+                ? Duration.ofNanos(System.nanoTime() - state.transactionNanos()).toMillis()
+                : -1;
+        return session.login()
+                .filter(login -> !session.isClosed())
+                .map(login -> new SessionActivity(
+                        session.id(),
+                        session.isPeer(),
+                        login.holder().account().user(),
+                        session.clientAddress(),
+                        login.program(),
+                        database.isEmpty() ? null : database,
+                        phase(),
+                        millisInState(),
+                        (request == null ? active.lastStatement() : ShownStatement.of(request)).summary(),
+                        List.copyOf(state.ties()),
+                        transactionMillis,
+                        working == null ? 0 : working.threadId(),
+                        working != null && working.route().local()));
+    }
+
+    private SessionActivity.Phase phase() {
+        Execution execution = active.execution();
+        return switch (execution == null ? Execution.Phase.DONE : execution.phase()) {
+            case ROUTING, CONNECTING, SYNCING -> SessionActivity.Phase.WAITING_FOR_NODE;
+            case STREAMING -> SessionActivity.Phase.EXECUTING;
+            case AWAITING_COMMIT -> SessionActivity.Phase.WAITING_FOR_LOG;
+            case TRACKING, DONE -> SessionActivity.Phase.IDLE;
+        };
+    }
+
+    /** For how long it has had the command at hand, or has been idle. */
+    private long millisInState() {
+        Request request = active.current();
+        long since = request == null ? session.client().lastActivityNanos() : request.startNanos();
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since);
+    }
+
+    private Optional<Backend> executing() {
+        return Optional.ofNullable(active.inFlight()).map(InFlightCommand::backend);
+    }
+
+    @Override
+    public Load load() {
+        Backend writer = session.links().at(ConnectionRole.WRITER);
+        if (session.isClosed() || writer == null || !writer.route().local()) {
+            return Load.NONE;
+        }
+        InFlightCommand open = active.inFlight();
+        if (open != null && open.backend() == writer) {
+            return Load.EXECUTING;
+        }
+        return session.state().inTransaction() ? Load.IN_TRANSACTION : Load.NONE;
+    }
+
+    @Override
+    public CompletionStage<Optional<ErrPacket>> kill(boolean queryOnly) {
+        Optional<Backend> executing = executing();
+        Optional<SessionLogin> login = session.login();
+        if (!queryOnly) {
+            executor.kill();
+        }
+        return executing.isEmpty() || login.isEmpty()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : KillHandler.interrupt(session, executing.get(), login.get(), queryOnly);
+    }
+
+    @Override
+    public void shutDown() {
+        if (active.current() == null && !session.client().isLoggingIn()) {
+            session.client().refuseAndClose(ProxyErrors.shutdown(), 0);
+        } else {
+            session.client().endAfterCommand();
+        }
+    }
+}
