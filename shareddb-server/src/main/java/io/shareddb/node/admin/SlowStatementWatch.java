@@ -1,8 +1,8 @@
 package io.shareddb.node.admin;
 
 import io.shareddb.engine.mysql.flavor.ConnectionActivity;
-import io.shareddb.proxy.mysql.session.Observation;
-import io.shareddb.proxy.mysql.session.SessionActivity;
+import io.shareddb.proxy.mysql.client.Observation;
+import io.shareddb.proxy.mysql.client.SessionActivity;
 import io.shareddb.proxy.mysql.session.SessionMonitor;
 import io.shareddb.proxy.stats.StatementStatistics;
 import java.time.Duration;

@@ -2,6 +2,10 @@ package io.shareddb.proxy.mysql.session;
 
 import io.shareddb.protocol.packet.ErrPacket;
 import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.client.Observation;
+import io.shareddb.proxy.mysql.client.SessionActivity;
+import io.shareddb.proxy.mysql.client.SessionHandle;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

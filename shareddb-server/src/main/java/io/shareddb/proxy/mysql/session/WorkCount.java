@@ -1,6 +1,8 @@
 package io.shareddb.proxy.mysql.session;
 
 import io.shareddb.cluster.role.Clients.Work;
+import io.shareddb.proxy.mysql.client.SessionHandle;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,5 @@
 /**
- * A client's session: the life of its commands, its state, and the connections to engines that execute them. Start at
+ * The loop of a client's session: login, parsing of commands and idle limits. Start at
  * {@link io.shareddb.proxy.mysql.session.ProxySession}.
  */
 @NullMarked

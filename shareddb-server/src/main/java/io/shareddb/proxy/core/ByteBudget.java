@@ -1,0 +1,92 @@
+package io.shareddb.proxy.core;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/** A number of bytes for which sessions wait in order of arrival. Thread-safe. */
+public final class ByteBudget {
+    private final long maxBytes;
+    private final Set<Reservation> waiting = new LinkedHashSet<>(); // guarded by this
+    private long usedBytes; // guarded by this
+
+    ByteBudget(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    public long maxBytes() {
+        return maxBytes;
+    }
+
+    /**
+     * Requests room. The caller releases the result, whether or not it was granted.
+     *
+     * @param urgent whether the session may hold locks for which other holders of room wait. It then passes the queue,
+     *     and may use twice the budget
+     * @param granted runs on any thread if the room is granted later; must not block
+     */
+    public synchronized Reservation reserve(long bytes, boolean urgent, Runnable granted) {
+        Reservation reservation = new Reservation(bytes, urgent, granted);
+        if ((urgent || waiting.isEmpty()) && fits(reservation)) {
+            usedBytes += bytes;
+        } else {
+            waiting.add(reservation);
+        }
+        return reservation;
+    }
+
+    private boolean fits(Reservation reservation) {
+        return usedBytes == 0 || usedBytes + reservation.bytes <= maxBytes * (reservation.urgent ? 2 : 1);
+    }
+
+    private synchronized void release(Reservation reservation) {
+        if (!waiting.remove(reservation)) {
+            usedBytes -= reservation.bytes;
+        }
+        boolean blocked = false;
+        for (var queue = waiting.iterator(); queue.hasNext(); ) {
+            Reservation next = queue.next();
+            if ((next.urgent || !blocked) && fits(next)) {
+                queue.remove();
+                usedBytes += next.bytes;
+                next.granted.run();
+            } else {
+                blocked = true;
+            }
+        }
+    }
+
+    private synchronized boolean waits(Reservation reservation) {
+        return waiting.contains(reservation);
+    }
+
+    private synchronized boolean hasWaiters() {
+        return !waiting.isEmpty();
+    }
+
+    /** The room for one command. */
+    public final class Reservation {
+        private final long bytes;
+        private final boolean urgent;
+        private final Runnable granted;
+
+        private Reservation(long bytes, boolean urgent, Runnable granted) {
+            this.urgent = urgent;
+            this.bytes = bytes;
+            this.granted = granted;
+        }
+
+        public boolean isGranted() {
+            return !waits(this);
+        }
+
+        /** Tells whether any session waits for this budget. */
+        public boolean isContended() {
+            return hasWaiters();
+        }
+
+        /** Frees the room or leaves the queue. The caller does this once. */
+        public void release() {
+            ByteBudget.this.release(this);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.shareddb.proxy.core;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The memory budgets that all sessions of a proxy share. Thread-safe.
+ *
+ * <p>Commands wait for their budget. A client gets an error at the limit of retained state, such as prepared
+ * statements, because waiting would not free anything. {@code docs/reference/limits.md} lists the budgets.
+ */
+public final class NodeMemory {
+
+    /** The most that waits for one slow client: the channel's high-water mark and two reads from the engine. */
+    static final int STALLED_RESPONSE_BYTES = 160 << 10;
+
+    private final ByteBudget commands;
+    private final ByteBudget longStatements;
+    private final long maxRetainedBytes;
+    private final AtomicLong retainedBytes = new AtomicLong();
+    private final Semaphore stalledResponses;
+    private final Semaphore decompressionKilobytes;
+
+    /** Derives all budgets from {@code heapBytes}, which is also the JVM's default limit of direct memory. */
+    public NodeMemory(long heapBytes) {
+        this.commands = new ByteBudget(heapBytes / 8);
+        this.longStatements = new ByteBudget(heapBytes / 3);
+        this.maxRetainedBytes = heapBytes / 4;
+        this.stalledResponses = permits(heapBytes / 4 / STALLED_RESPONSE_BYTES);
+        this.decompressionKilobytes = permits(heapBytes / 2 / 1024);
+    }
+
+    private static Semaphore permits(long count) {
+        return new Semaphore((int) Math.min(count, Integer.MAX_VALUE));
+    }
+
+    /** Returns the budget of commands from their arrival to their answer. */
+    public ByteBudget commands() {
+        return commands;
+    }
+
+    /** Returns the budget of long statements. No holder waits for a lock in the engine. */
+    public ByteBudget longStatements() {
+        return longStatements;
+    }
+
+    /** Returns a permit for each response that may wait for a slow client. */
+    public Semaphore stalledResponses() {
+        return stalledResponses;
+    }
+
+    /** Returns a permit for each KB that unfinished compressed packets may hold. */
+    public Semaphore decompressionKilobytes() {
+        return decompressionKilobytes;
+    }
+
+    public long maxRetainedBytes() {
+        return maxRetainedBytes;
+    }
+
+    public boolean canRetain(long bytes) {
+        return retainedBytes.get() + bytes <= maxRetainedBytes;
+    }
+
+    /** Counts retained state; {@code bytes} is negative for state that was freed. */
+    public void retain(long bytes) {
+        retainedBytes.addAndGet(bytes);
+    }
+}

@@ -1,0 +1,55 @@
+package io.shareddb.proxy.mysql.client;
+
+import io.shareddb.protocol.auth.AuthWorker;
+import io.shareddb.proxy.config.ProxyConfig;
+import io.shareddb.proxy.config.ProxyMetrics;
+import io.shareddb.proxy.core.CrashSuspects;
+import io.shareddb.proxy.core.NodeMemory;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.ApiLogin;
+import io.shareddb.proxy.mysql.auth.FailedLogins;
+import io.shareddb.proxy.mysql.auth.PeerCredentials;
+import io.shareddb.proxy.mysql.backend.BackendPool;
+import io.shareddb.proxy.mysql.backend.EngineConnector;
+import io.shareddb.proxy.mysql.cluster.ClusterAccess;
+import io.shareddb.proxy.mysql.cluster.CommitGate;
+import io.shareddb.proxy.mysql.cluster.EngineCache;
+import io.shareddb.proxy.mysql.sql.StatementShapes;
+import io.shareddb.proxy.stats.StatementStatistics;
+import java.security.SecureRandom;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * What all sessions of one proxy share.
+ *
+ * @param configuration may change at any time
+ */
+public record ProxyContext(
+        Supplier<ProxyConfig> configuration,
+        ClusterAccess cluster,
+        EngineCache engine,
+        EngineConnector connector,
+        StatementShapes shapes,
+        CommitGate gate,
+        Accounts accounts,
+        PeerCredentials peers,
+        ApiLogin api,
+        ProxyMetrics metrics,
+        StatementStatistics statistics,
+        SessionRegistry sessions,
+        NodeMemory memory,
+        ReadProgress progress,
+        CrashSuspects suspects,
+        BackendPool pool,
+        IdleWatch idle,
+        FailedLogins failedLogins,
+        BinlogReaders binlogReaders,
+        AuthWorker authWorker,
+        Executor checker,
+        SecureRandom random) {
+    /** As it is now. */
+    public ProxyConfig config() {
+        return configuration.get();
+    }
+}

@@ -1,0 +1,179 @@
+package io.shareddb.proxy.mysql.client;
+
+import io.netty.channel.Channel;
+import io.netty.util.NetUtil;
+import io.shareddb.protocol.auth.Nonce;
+import io.shareddb.protocol.capability.Capabilities;
+import io.shareddb.protocol.handshake.LoginAttempt;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.ApiLogin;
+import io.shareddb.proxy.mysql.auth.PeerCredentials;
+import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.state.SessionConnections;
+import io.shareddb.proxy.mysql.state.SessionState;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data of one client's session: identity, state and connections. The classes that work on a command share it, and
+ * it calls none of them. Event loop only, except for {@link #id}, {@link #isPeer} and {@link #engineId}.
+ */
+public final class Session {
+    private final ProxyContext context;
+    private final long id;
+    private final ClientConnection client;
+    private final SessionMemory memory;
+    private final SessionConnections links = new SessionConnections();
+
+    private Capabilities capabilities = Capabilities.NONE;
+    private Map<String, String> attributes = Map.of();
+    private @Nullable SessionLogin login;
+    private @Nullable Nonce nonce;
+    private boolean readOnly;
+    private SessionState state = new SessionState();
+    private int writerRound = -1;
+
+    public Session(ProxyContext context, long id, ClientConnection client) {
+        this.context = context;
+        this.id = id;
+        this.client = client;
+        this.memory = new SessionMemory(context.memory(), client::resumeLater);
+    }
+
+    /** Takes over the options that the client sent in its handshake. */
+    public void admit(LoginAttempt attempt, boolean isPeer) {
+        client.peer(isPeer);
+        capabilities = attempt.capabilities();
+        nonce = attempt.nonce();
+        attributes = PeerCredentials.clients(attempt.login().attributes());
+        if (context.api().replaysRows(attempt.login().attributes(), isPeer)) {
+            attributes = new HashMap<>(attributes);
+            attributes.put(ApiLogin.REPLAY_ATTRIBUTE, "1"); // goes on to the leader
+        }
+        readOnly = context.api().isReadOnly(attempt.login().attributes());
+    }
+
+    /** Sets the account and the collation with which backends log in. */
+    public void logIn(SessionLogin.Holder holder, int collation) {
+        login = new SessionLogin(capabilities, attributes, collation, holder);
+    }
+
+    /** Lets new backends use the engine's default collation. */
+    public void useEnginesCollation() {
+        if (login != null) {
+            login = login.withEnginesCollation();
+        }
+    }
+
+    /** Replaces the state by an empty one. */
+    public void resetState() {
+        state.discard();
+        state = new SessionState();
+    }
+
+    /** The id in the greeting. Any thread. */
+    public long id() {
+        return id;
+    }
+
+    /** Tells whether the client is another node's proxy. Any thread. */
+    public boolean isPeer() {
+        return client.isPeer();
+    }
+
+    public boolean isClosed() {
+        return client.isClosed();
+    }
+
+    public Channel channel() {
+        return client.channel();
+    }
+
+    public ClientConnection client() {
+        return client;
+    }
+
+    /** It can change nothing, whatever it executes. */
+    public boolean isReadOnly() {
+        return readOnly;
+    }
+
+    /** The id of its connection to this node's engine while this node leads; 0 for none. Any thread. */
+    public long engineId() {
+        return links.engineId();
+    }
+
+    public ProxyContext context() {
+        return context;
+    }
+
+    public Capabilities capabilities() {
+        return capabilities;
+    }
+
+    public SessionState state() {
+        return state;
+    }
+
+    public SessionMemory memory() {
+        return memory;
+    }
+
+    public SessionConnections links() {
+        return links;
+    }
+
+    /** The management API undoes a transaction in it, with {@code BINLOG} statements. */
+    public boolean replaysRows() {
+        return attributes.containsKey(ApiLogin.REPLAY_ATTRIBUTE);
+    }
+
+    /** This follower's engine serves what it is asked, unless that is for the leader. */
+    public boolean servesLocally() {
+        return state.lastLink() == ConnectionRole.READER;
+    }
+
+    /** As whom it works; empty before the password was right. */
+    public Optional<SessionLogin> login() {
+        return Optional.ofNullable(login);
+    }
+
+    public Optional<Accounts.Account> account() {
+        return login().map(login -> login.holder().account());
+    }
+
+    /** To which the client answered when it logged in; empty before. */
+    public Optional<Nonce> nonce() {
+        return Optional.ofNullable(nonce);
+    }
+
+    /** It has committed on this node's engine. */
+    public void countAsWriter() {
+        writerRound = context.metrics().writers().add(writerRound);
+    }
+
+    /** The client may know of the transaction {@code seq}, so reads on this node have to see it. */
+    public void seen(long seq) {
+        state.seen(seq);
+        context.progress().seen(seq);
+    }
+
+    /** The client's address and port; empty before the login. */
+    public String clientAddress() {
+        SessionLogin known = login;
+        return known != null && channel().remoteAddress() instanceof InetSocketAddress remote
+                ? NetUtil.toSocketAddressString(known.holder().address().getHostAddress(), remote.getPort())
+                : "";
+    }
+
+    /** Begins the next command, unless a backend has not yet taken the commands that have no response. */
+    public void nextCommand() {
+        if (links.areWritable()) {
+            client.nextCommand();
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.shareddb.proxy.mysql.client;
+
+import io.netty.channel.EventLoop;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A session as the registry, {@code KILL} and monitoring see it. Call it on its event loop unless noted otherwise. */
+public interface SessionHandle {
+    /** The work of a session on this node's engine while this node leads. */
+    enum Load {
+        NONE,
+        EXECUTING,
+        /** A transaction is open, and no statement runs. */
+        IN_TRANSACTION
+    }
+
+    /** Returns the id in the greeting. Any thread. */
+    long id();
+
+    /** Any thread. */
+    EventLoop eventLoop();
+
+    /** Tells whether the client is another node's proxy. Any thread. */
+    boolean isPeer();
+
+    /** Returns the id of the connection to this node's engine while this node leads, or 0. Any thread. */
+    long engineId();
+
+    /** Tells whether a backend has been executing a command for longer than {@code nanos}. Any thread. */
+    boolean executesFor(long nanos);
+
+    /** Returns the account; empty before the login. */
+    Optional<Accounts.Account> account();
+
+    /** Returns the id that the other side gave to the connection for writes, if that is open. */
+    Optional<Long> writerId();
+
+    /** Returns the session's row of the process list; empty before the login and after the end. */
+    Optional<ProcessEntry> processEntry();
+
+    /** Describes the session for the management API; empty before the login and after the end. */
+    Optional<SessionActivity> activity();
+
+    Load load();
+
+    /** Records what this node's engine reports about the running statement. */
+    void observe(LongFunction<@Nullable Observation> engine);
+
+    /** Ends the session or only its statement. Completes with the engine's error, if there is one. */
+    CompletionStage<Optional<ErrPacket>> kill(boolean queryOnly);
+
+    /**
+     * Applies the idle limits.
+     *
+     * @param pressed whether other sessions wait for connections to the engine
+     */
+    void checkIdle(long nowNanos, boolean pressed);
+
+    /** Reacts to a change of the node's role or of the leader. */
+    void roleChanged();
+
+    /** Closes the session after its current command, because the proxy stops. */
+    void shutDown();
+
+    /** Runs {@code action} on the session's event loop. Any thread. */
+    default <T> CompletionStage<T> onLoop(Supplier<CompletionStage<T>> action) {
+        return CompletableFuture.supplyAsync(action, eventLoop()).thenCompose(stage -> stage);
+    }
+}

@@ -1,0 +1,91 @@
+package io.shareddb.proxy.mysql.client;
+
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.core.ByteBudget;
+import io.shareddb.proxy.core.NodeMemory;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** One session's share of the {@link NodeMemory}. Event loop only. */
+public final class SessionMemory {
+    /** Each session may use so many bytes without asking, so that large clients cannot block small ones. */
+    private static final int ALLOWANCE = 16 << 10;
+
+    private final NodeMemory node;
+    private final Runnable granted;
+    private ByteBudget.@Nullable Reservation command;
+    private OptionalLong admittedNanos = OptionalLong.empty();
+    private long retainedBytes;
+    private boolean stalled; // the session holds a permit for a stalled response
+
+    /** {@code granted} runs on any thread when a command that had to wait may be read. */
+    SessionMemory(NodeMemory node, Runnable granted) {
+        this.node = node;
+        this.granted = granted;
+    }
+
+    /**
+     * Tells whether the next command may be buffered. If not, the session waits in the node's queue.
+     *
+     * @param mayHoldLocks whether other commands may be waiting for this session in the engine
+     */
+    public boolean admitCommand(int bytes, boolean mayHoldLocks) {
+        if (bytes <= ALLOWANCE) {
+            return true;
+        }
+        if (command == null) {
+            command = node.commands().reserve(bytes, mayHoldLocks, granted);
+        }
+        if (admittedNanos.isEmpty() && command.isGranted()) {
+            admittedNanos = OptionalLong.of(System.nanoTime());
+        }
+        return admittedNanos.isPresent();
+    }
+
+    /** Tells whether other commands wait while this session has held room for longer than {@code limit}. */
+    public boolean blocksOthersLongerThan(Duration limit, long nowNanos) {
+        return command != null
+                && admittedNanos.isPresent()
+                && nowNanos - admittedNanos.getAsLong() > limit.toNanos()
+                && command.isContended();
+    }
+
+    /** Returns the error for a command that would retain {@code bytes} too many. A session gets half of the budget. */
+    public Optional<ErrPacket> refuseToRetain(long bytes) {
+        long total = retainedBytes + bytes;
+        long limit = node.maxRetainedBytes() / 2;
+        return bytes == 0 || total <= ALLOWANCE || (total <= limit && node.canRetain(bytes))
+                ? Optional.empty()
+                : Optional.of(ProxyErrors.sessionMemoryFull(limit, node.maxRetainedBytes()));
+    }
+
+    /** Frees the room of the last command, and notes how many bytes the session retains now. */
+    public void commandEnded(long retainedNow) {
+        if (command != null) {
+            command.release();
+            command = null;
+            admittedNanos = OptionalLong.empty();
+        }
+        if (retainedNow != retainedBytes) {
+            node.retain(retainedNow - retainedBytes);
+            retainedBytes = retainedNow;
+        }
+    }
+
+    /** Counts a response that waits for the client. Returns false if the node has no room for it. */
+    public boolean responseStalled() {
+        stalled = stalled || node.stalledResponses().tryAcquire();
+        return stalled;
+    }
+
+    /** Frees the room of a response that the client has taken, or will never take. */
+    public void responseDrained() {
+        if (stalled) {
+            stalled = false;
+            node.stalledResponses().release();
+        }
+    }
+}

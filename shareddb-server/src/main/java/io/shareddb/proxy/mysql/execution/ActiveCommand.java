@@ -1,0 +1,174 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.proxy.mysql.client.ClientConnection;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.state.PreparedStatement;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Holds a session's current {@link Execution}, and fails or releases it. Event loop only, except {@link #inFlight}. */
+public final class ActiveCommand {
+    private final Session session;
+    private final ClientConnection client;
+    private final StatementRecorder recorder;
+
+    private volatile @Nullable Execution execution;
+    private @Nullable LongStatement longStatement; // of the current command; released when that ends
+    private @Nullable ErrPacket refusal; // of a long command that the client is still sending
+    private ShownStatement lastStatement = ShownStatement.NONE;
+
+    ActiveCommand(Session session, StatementRecorder recorder) {
+        this.session = session;
+        this.client = session.client();
+        this.recorder = recorder;
+    }
+
+    /** Makes {@code request} the current command. */
+    public void begin(Request request) {
+        execution = new Execution(request);
+    }
+
+    public @Nullable Execution execution() {
+        return execution;
+    }
+
+    /** Returns the command that waits to be sent or that a backend executes; null if there is none. */
+    public @Nullable Request current() {
+        Execution now = execution;
+        return now != null && now.isOpen() ? now.request() : null;
+    }
+
+    /** Returns the current command while a backend executes it. Any thread. */
+    public @Nullable InFlightCommand inFlight() {
+        Execution now = execution;
+        return now == null ? null : now.inFlight();
+    }
+
+    /** Stops following the response of the current command. */
+    void endInFlight() {
+        Execution now = execution;
+        if (now != null) {
+            now.recall();
+        }
+    }
+
+    void stopWaiting() {
+        Execution now = execution;
+        if (now != null) {
+            now.stopTimer();
+        }
+    }
+
+    /** Returns the text of the current command, if that is too long for one buffer. */
+    public Optional<LongStatement> longStatement() {
+        return Optional.ofNullable(longStatement);
+    }
+
+    /** Makes {@code statement} the current command, and receives it as soon as it has memory. */
+    public void receive(LongStatement statement) {
+        longStatement = statement;
+        statement.resume();
+    }
+
+    private void releaseLongStatement() {
+        if (longStatement != null) {
+            longStatement.release();
+            longStatement = null;
+        }
+    }
+
+    /** The last statement that was answered. */
+    public ShownStatement lastStatement() {
+        return lastStatement;
+    }
+
+    /** Tells whether a backend has received only a part of the current command. */
+    boolean isPartlySent() {
+        return client.commands().passing() || (longStatement != null && longStatement.isSending());
+    }
+
+    /** Releases the request of a command whose response is complete. */
+    void track() {
+        Execution now = execution;
+        if (now != null && now.isOpen()) {
+            now.track();
+            release(now.request());
+        }
+    }
+
+    /** Ends a command that is answered. */
+    public void finish() {
+        track();
+        discard();
+    }
+
+    /** Ends the execution without recording it: it was a login, a query of the proxy, or the client has gone. */
+    public void cancel() {
+        Execution now = execution;
+        if (now != null) {
+            execution = null;
+            now.end();
+        }
+    }
+
+    /** Cancels the execution, and frees the text of a long statement. */
+    public void discard() {
+        cancel();
+        releaseLongStatement();
+    }
+
+    private void release(Request done) {
+        done.release();
+        PreparedStatement prepared = done.prepared();
+        if (done.command() >= 0 && done.form() != null) {
+            lastStatement = ShownStatement.of(done);
+        }
+        if (prepared != null
+                && done.command() != CommandCode.STMT_SEND_LONG_DATA
+                && done.command() != CommandCode.STMT_FETCH) {
+            prepared.forgetLongData();
+        }
+        if (prepared != null) {
+            session.state().prepared().recount(prepared);
+        }
+    }
+
+    /** Refuses the command at hand before anything of it was executed. */
+    void fail(ErrPacket error) {
+        stopWaiting();
+        Request request = current();
+        if (request != null) {
+            recorder.failed(request);
+        }
+        if (client.failLogin(error)) {
+            return;
+        }
+        if (request != null && request.prepared() != null && request.form() == null) {
+            request.prepared().longDataLost();
+        }
+        if (request != null && request.large() && client.commands().passing()) {
+            refuseWhenSent(error);
+        } else if (request != null && request.form() == null) {
+            client.finish(); // nobody waits for an answer
+        } else {
+            client.reply(error);
+        }
+    }
+
+    /** Refuses a long command. The client gets the error when it has sent all of it. */
+    public void refuseWhenSent(ErrPacket error) {
+        refusal = error;
+        client.channel().config().setAutoRead(true);
+        client.commands().discardLarge();
+    }
+
+    /** Returns and forgets the error of {@link #refuseWhenSent}. */
+    @Nullable
+    ErrPacket takeRefusal() {
+        ErrPacket error = refusal;
+        refusal = null;
+        return error;
+    }
+}

@@ -1,0 +1,304 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.core.FailurePolicy;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.client.ClientConnection;
+import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the commands of one session that need an engine. It is the entry to the classes that route, send and track a
+ * command, and it receives the events of the session's backends. Event loop only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the session
+public final class CommandExecutor implements Backend.Owner {
+    private static final Logger log = LoggerFactory.getLogger(CommandExecutor.class);
+
+    private final Session session;
+    private final ProxyContext context;
+    private final ClientConnection client;
+    private final StatementRecorder recorder;
+    private final ActiveCommand active;
+    private final SessionTokens tokens;
+    private final SessionOrigin origin;
+    private final ConnectionLossHandler losses;
+    private final CommandForwarder forwarder;
+    private final Dispatcher dispatcher;
+    private final Runnable tracked;
+
+    public CommandExecutor(Session session) {
+        this.session = session;
+        this.context = session.context();
+        this.client = session.client();
+        this.tracked = client::finishWithheld;
+        this.recorder = new StatementRecorder(session);
+        this.active = new ActiveCommand(session, recorder);
+        this.tokens = new SessionTokens(session, active, this);
+        this.origin = new SessionOrigin(session);
+        this.losses = new ConnectionLossHandler(session, active, tokens, recorder);
+        this.forwarder = new CommandForwarder(session, active, tokens, origin, new Responses());
+        this.dispatcher = new Dispatcher(session, active, tokens, losses, forwarder, this);
+    }
+
+    public ActiveCommand active() {
+        return active;
+    }
+
+    public StatementRecorder recorder() {
+        return recorder;
+    }
+
+    /** Tells whether a command is in progress, or the last one keeps the next one from beginning. */
+    public boolean isBusy() {
+        return active.current() != null || client.isBusy();
+    }
+
+    /** Tells whether a {@code COMMIT} with a token awaits its answer, which is needed even if the client has gone. */
+    public boolean isCommitting() {
+        return tokens.isCommitting();
+    }
+
+    /** Begins with {@code request}, which this method owns. */
+    public void start(Request request) {
+        if (client.isClosed()) {
+            request.release();
+            return;
+        }
+        active.begin(request);
+        Optional<ErrPacket> refusal = context.suspects().isEmpty() ? Optional.empty() : refuseSuspect(request);
+        if (refusal.isEmpty()) {
+            refusal = session.memory().refuseToRetain(request.retainedBytes());
+        }
+        if (refusal.isPresent()) {
+            active.fail(refusal.get());
+        } else {
+            dispatcher.dispatch();
+        }
+    }
+
+    /** Returns the error for a statement that is suspected of crashing engines. */
+    private Optional<ErrPacket> refuseSuspect(Request request) {
+        OptionalLong fingerprint = request.fingerprint();
+        return fingerprint.isEmpty()
+                ? Optional.empty()
+                : context.suspects().refused(fingerprint.getAsLong()).map(ProxyErrors::endsEngines);
+    }
+
+    private void retry(Request request) {
+        request.waitsAnew();
+        client.channel().eventLoop().execute(dispatcher::dispatch);
+    }
+
+    /** Takes bytes of a long command or of a file; {@code bytes} is owned by this method. */
+    public void pass(ByteBuf bytes) {
+        active.longStatement()
+                .filter(LongStatement::isReceiving)
+                .ifPresentOrElse(statement -> statement.receive(bytes), () -> forwarder.passToBackend(bytes));
+    }
+
+    /** Notes that the client has sent all of a long command or of a file. */
+    public void passed() {
+        active.longStatement()
+                .filter(LongStatement::isReceiving)
+                .ifPresentOrElse(LongStatement::received, forwarder::passedToBackend);
+    }
+
+    /** Releases the backends if the session can do without them. */
+    public void rest() {
+        dispatcher.rest();
+    }
+
+    /** Reacts to a change of the node's role or of the leader. */
+    public void roleChanged() {
+        if (!client.isClosed()) {
+            dispatcher.roleChanged(context.cluster().role());
+            session.nextCommand(); // the backend that blocked the next command may be gone
+        }
+    }
+
+    /** Gives up the backends and all attempts to open one, because the session starts over. */
+    public void reset() {
+        endLinks(leavesNothing());
+        dispatcher.startOver();
+        origin.reset();
+    }
+
+    /** Tells whether the backends are idle and hold nothing that a reset could not undo. */
+    public boolean leavesNothing() {
+        return active.inFlight() == null
+                && !client.isKilled()
+                && !client.commands().passing()
+                && session.state().leavesNothing();
+    }
+
+    /** Cancels the response in flight, and closes the backends or returns them to the pool. */
+    public void close(boolean reusable) {
+        active.stopWaiting();
+        InFlightCommand executing = active.inFlight();
+        active.endInFlight();
+        endLinks(reusable);
+        if (executing != null) {
+            executing.stream().cancel();
+        }
+    }
+
+    private void endLinks(boolean reusable) {
+        tokens.release();
+        if (reusable) {
+            session.links().giveAllTo(context.pool());
+        } else {
+            session.links().closeAll();
+        }
+    }
+
+    /** Kills the session: at once if no backend executes a command, otherwise when that command has ended. */
+    public void kill() {
+        if (client.isClosed()) {
+            return;
+        }
+        client.markKilled();
+        if (active.inFlight() != null) {
+            return;
+        }
+        if (active.current() != null) {
+            client.refuseAndClose(ProxyErrors.killed()); // instead of the answer that the client waits for
+        } else {
+            client.refuseAndClose(ProxyErrors.killed(), 0);
+        }
+    }
+
+    /** Resumes the response if the client reads again. */
+    public void clientWritabilityChanged() {
+        boolean writable = client.channel().isWritable();
+        if (writable) {
+            session.memory().responseDrained();
+        }
+        InFlightCommand open = active.inFlight();
+        if (open != null && writable && !open.isHeld()) { // what follows a held OK stays in the engine
+            open.backend().channel().config().setAutoRead(true);
+        }
+        session.nextCommand();
+    }
+
+    /** Stops reading the response while the client does not take it. The bytes that wait count against a budget. */
+    private void pauseIfClientIsSlow() {
+        if (client.channel().isWritable() || !client.channel().isActive()) {
+            return;
+        }
+        InFlightCommand open = active.inFlight();
+        if (open != null) {
+            open.backend().channel().config().setAutoRead(false);
+        }
+        if (!session.memory().responseStalled()) {
+            context.metrics().slowReaders.increment();
+            log.warn(
+                    "closing session {}: responses for slow clients fill a quarter of the operator's heap",
+                    session.id());
+            client.channel().close();
+        }
+    }
+
+    @Override
+    public void lost(Backend backend) {
+        if (backend.route().link() == ConnectionRole.READER) {
+            context.progress().engineLost();
+        }
+        losses.lose(backend);
+        dispatcher.dispatch();
+        session.nextCommand();
+    }
+
+    @Override
+    public void readComplete(Backend backend) {
+        client.flush();
+        if (!client.isWithholding()) {
+            pauseIfClientIsSlow();
+        }
+    }
+
+    @Override
+    public void writabilityChanged(Backend backend) {
+        InFlightCommand open = active.inFlight();
+        if (backend.channel().isWritable() && open != null && open.backend() == backend) {
+            if (client.commands().passing()) {
+                client.channel().config().setAutoRead(true);
+            }
+            active.longStatement().filter(LongStatement::isSending).ifPresent(statement -> statement.sendTo(backend));
+        }
+        session.nextCommand();
+    }
+
+    @Override
+    public void killed(Backend backend) {
+        kill();
+    }
+
+    /** Acts on the events of the response in flight. */
+    private final class Responses implements InFlightCommand.Listener {
+        @Override
+        public void relay(ByteBuf packets) {
+            if (!client.channel().isWritable()) {
+                client.flush();
+                pauseIfClientIsSlow();
+            }
+            client.relay(packets);
+        }
+
+        @Override
+        public void failed(ErrPacket error) {
+            tokens.failed(error);
+        }
+
+        @Override
+        public void answered(InFlightCommand done) {
+            recorder.answered(done);
+            if (active.inFlight() != done) {
+                return;
+            }
+            active.endInFlight();
+            tokens.answered(done);
+            if (active.isPartlySent()) {
+                client.close(); // the engine refused a long command before it had all of it, so the stream is out of
+                // step
+                return;
+            }
+            active.track();
+            client.withhold();
+            new SessionVariableTracker(session, done, tracked).keep(done);
+        }
+
+        @Override
+        public void needsLeader(InFlightCommand refused) {
+            context.metrics().rerouted.increment();
+            active.endInFlight();
+            refused.request().forLeader(true);
+            retry(refused.request());
+        }
+
+        @Override
+        public void notExecuted(InFlightCommand refused) {
+            if (losses.notExecuted(refused)) {
+                retry(refused.request());
+            }
+        }
+
+        @Override
+        public void abandon(InFlightCommand open, FailurePolicy.Outcome outcome) {
+            losses.end(open, outcome);
+        }
+
+        @Override
+        public void hangUp(InFlightCommand open) {
+            recorder.failed(open.request());
+            client.close();
+        }
+    }
+}

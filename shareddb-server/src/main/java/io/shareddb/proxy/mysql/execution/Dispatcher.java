@@ -1,0 +1,502 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.ScheduledFuture;
+import io.shareddb.cluster.role.RoleView;
+import io.shareddb.engine.mysql.restore.RestoreFence;
+import io.shareddb.engine.mysql.sql.ClientCharset;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.SqlException;
+import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.proxy.mysql.auth.ApiLogin;
+import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.backend.InternalQuery;
+import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.programs.StoredPrograms;
+import io.shareddb.proxy.mysql.sql.SessionReferences;
+import io.shareddb.proxy.mysql.sql.Statement.Kind;
+import io.shareddb.proxy.mysql.state.PreparedStatement;
+import io.shareddb.proxy.mysql.state.SessionConnections;
+import io.shareddb.proxy.mysql.state.SessionSettings;
+import io.shareddb.proxy.mysql.state.SessionState;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the command at hand, step by step, to the connection that executes it. {@link #dispatch} is called after each
+ * event until the command was sent, and looks at the role anew each time. Event loop only.
+ */
+final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
+    private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
+    private static final long RETRY_MILLIS = 50;
+    private static final int MAX_RETRY_FACTOR = 4;
+
+    /**
+     * How long a former leader may take to report the outcome of a forwarded write. In a switchover, a follower can
+     * learn of the new leader before the former one has answered that it did not execute the write.
+     */
+    private static final Duration FORMER_LEADER_GRACE = Duration.ofSeconds(1);
+
+    private final Session session;
+    private final ActiveCommand active;
+    private final SessionTokens tokens;
+    private final ConnectionLossHandler losses;
+    private final CommandForwarder forwarder;
+    private final ProxyContext context;
+    private final SessionConnections links;
+    private final EventLoop loop;
+    private final LinkChoice choice;
+    private final LinkOpener opener;
+
+    private final ReadWait reads;
+    private final SessionSync preparation;
+    private @Nullable ScheduledFuture<?> pause;
+    private @Nullable Execution preparing; // the command whose step is under way
+    private int failures;
+    private @Nullable ErrPacket full; // the other side has no connection left for us
+    private boolean stepping; // an answer is awaited that calls dispatch again
+
+    /** @param owner receives the events of the backends that are opened */
+    Dispatcher(
+            Session session,
+            ActiveCommand active,
+            SessionTokens tokens,
+            ConnectionLossHandler losses,
+            CommandForwarder forwarder,
+            Backend.Owner owner) {
+        this.session = session;
+        this.active = active;
+        this.tokens = tokens;
+        this.losses = losses;
+        this.forwarder = forwarder;
+        this.context = session.context();
+        this.links = session.links();
+        this.loop = session.channel().eventLoop();
+        this.choice = new LinkChoice(session);
+        this.opener = new LinkOpener(context, session.channel(), links, owner, this);
+
+        this.reads = new ReadWait(context, loop, this::stepped);
+        this.preparation = new SessionSync(
+                reads,
+                new DefinitionRewriter(context.engine(), this::stepped, this::stepFailed),
+                this::stepped,
+                this::stepFailed);
+    }
+
+    /** Looks at the command at hand and takes the next step towards sending it. */
+    void dispatch() {
+        Execution execution = active.execution();
+        if (session.isClosed() || execution == null || !execution.isWaiting()) {
+            return;
+        }
+        Request request = execution.request();
+        if (stepping) {
+            startTimer(execution); // an earlier command's step may never end
+            return;
+        }
+        execution.prepare(Execution.Phase.ROUTING);
+        RoleView view = context.cluster().role();
+        closeUnfit(view);
+        if (losses.report(request)) {
+            return;
+        }
+        Backend only = request.only();
+        if (only != null && !links.has(only)) {
+            active.fail(ProxyErrors.rolledBack()); // a cursor, or long data, went with the connection
+            return;
+        }
+        ConnectionRole link =
+                only == null ? choice.choose(view, request) : only.route().link();
+        Backend backend = link == null ? null : withoutDroppedDatabase(links.at(link));
+        if (link == null) {
+            if (session.isPeer() && !view.switching()) {
+                active.fail(ProxyErrors.notLeading()); // its client's proxy knows better whom to ask
+            } else {
+                startTimer(execution);
+            }
+            return;
+        }
+        if (reads.needsBarrier(request, session.state(), view.writable(), session.isPeer())) {
+            barrier(view, execution);
+            return;
+        }
+        Optional<ErrPacket> refusal = refusal(link, view, request); // asked for once: the next answer may be another
+        if (refusal.isPresent()) {
+            active.fail(refusal.get());
+        } else if (backend == null) {
+            open(link, view, execution);
+        } else if (!backend.channel().isActive()) { // nothing was sent, so another connection may do
+            losses.lose(backend);
+            dispatch();
+        } else {
+            stepping = true;
+            preparing = execution;
+            execution.prepare(Execution.Phase.SYNCING);
+            if (!preparation.begin(backend, request, session.state())
+                    && !asks(execution, backend)
+                    && !carriesFoundRows(execution, backend)
+                    && !awaitsPrograms(request, backend)
+                    && !tokens.prepare(request, backend, this::stepped)) {
+                stepping = false;
+                preparing = null;
+                execution.stopTimer();
+                failures = 0;
+                forwarder.send(execution, backend);
+            }
+        }
+    }
+
+    /**
+     * The session has no database any more since it was dropped, and a connection cannot go back to none: a local one
+     * is replaced.
+     */
+    private @Nullable Backend withoutDroppedDatabase(@Nullable Backend backend) {
+        if (backend != null
+                && backend.route().link() == ConnectionRole.READER
+                && !backend.database().isEmpty()
+                && session.state().journal().database().isEmpty()) {
+            links.forget(backend);
+            backend.close();
+            return null;
+        }
+        return backend;
+    }
+
+    /** Why the command must not be executed now. */
+    private Optional<ErrPacket> refusal(ConnectionRole link, RoleView view, Request request) {
+        if (link == ConnectionRole.READER) {
+            return reads.staleRefusal(request, session.state());
+        }
+        if (view.writable() && isFenced(request)) {
+            return Optional.of(ProxyErrors.restoring());
+        }
+        return view.writable() && request.grows()
+                ? context.cluster().writesRefused().map(ProxyErrors::diskFull)
+                : Optional.empty();
+    }
+
+    /** A restore keeps all writers out but the cluster itself. Open transactions may end. */
+    private boolean isFenced(Request request) {
+        return context.cluster().restoreFence().filter(RestoreFence::isClosed).isPresent()
+                && request.mayWrite()
+                && session.login()
+                        .filter(login -> login.holder().account().user().equals(ApiLogin.CLUSTER))
+                        .isEmpty();
+    }
+
+    /** A read that must see everything asks first how much that is. */
+    private void barrier(RoleView view, Execution execution) {
+        Request request = execution.request();
+        startTimer(execution);
+        Backend writer = links.at(ConnectionRole.WRITER);
+        if (view.writable()) {
+            stepping = true;
+            reads.barrierHere(request);
+        } else if (writer != null) {
+            stepping = true;
+            reads.barrierAt(writer, request);
+        } else if (context.cluster().leaderEndpoint().isPresent()) {
+            open(ConnectionRole.WRITER, view, execution);
+        }
+    }
+
+    /** Sends a query of the proxy's own; false for a client's command. */
+    private boolean asks(Execution execution, Backend backend) {
+        Request request = execution.request();
+        Consumer<InternalQuery.Answer> asker = request.asker();
+        if (asker == null) {
+            return false;
+        }
+        execution.stopTimer();
+        InternalQuery.run(backend, request.text()).thenAccept(answer -> {
+            stepping = false;
+            if (execution.isWaiting()) {
+                active.cancel();
+                asker.accept(answer);
+            } else {
+                dispatch();
+            }
+        });
+        return true;
+    }
+
+    /** Asks this follower's engine for a {@code FOUND_ROWS()} that the leader's would be asked for. */
+    private boolean carriesFoundRows(Execution execution, Backend backend) {
+        Request request = execution.request();
+        Backend reader = links.at(ConnectionRole.READER);
+        SessionState state = session.state();
+        String sql = request.text();
+        if (reader == null
+                || reader == backend
+                || !state.selectedLocally()
+                || request.command() != CommandCode.QUERY
+                || request.isRewritten()
+                || state.charset() != ClientCharset.PLAIN
+                || !SessionReferences.usesFoundRows(sql)) {
+            return false;
+        }
+        state.selectedAt(ConnectionRole.WRITER);
+        InternalQuery.run(reader, "SELECT BINARY FOUND_ROWS()").thenAccept(answer -> {
+            if (execution.isWaiting() && answer.value().isPresent()) {
+                request.rewrite(
+                        sql.length(),
+                        SessionReferences.withFoundRows(
+                                sql,
+                                state.backslashEscapes(),
+                                Long.parseLong(answer.value().get())));
+            }
+            stepped();
+        });
+        return true;
+    }
+
+    /** Notes what stored programs may leave; true if they have to be read first. */
+    private boolean awaitsPrograms(Request request, Backend backend) {
+        Optional<StoredPrograms> programs = context.cluster().programs();
+        if (programs.isEmpty() || !backend.route().local() || backend.route().link() != ConnectionRole.WRITER) {
+            return false;
+        }
+        SessionState state = session.state();
+        PreparedStatement prepared = request.form() == ResponseStream.Form.EXECUTION ? request.prepared() : null;
+        Optional<CompletionStage<?>> reading = state.programs()
+                .expect(
+                        programs.get(),
+                        request.statement(),
+                        prepared == null ? request::text : prepared::text,
+                        prepared == null ? state.journal().database() : prepared.database(),
+                        state.backslashEscapes());
+        reading.ifPresent(read -> read.thenRunAsync(this::stepped, loop));
+        return reading.isPresent();
+    }
+
+    /** A step can outlive its command's timeout. Its error must not fail the next command. */
+    private void stepFailed(ErrPacket error) {
+        if (preparing != null && preparing.isWaiting()) {
+            preparing = null;
+            refused(error);
+        } else {
+            stepped();
+        }
+    }
+
+    private void stepped() {
+        stepping = false;
+        preparing = null;
+        dispatch();
+    }
+
+    /** Gives the connections back if nothing is under way and they hold nothing that the session would miss. */
+    void rest() {
+        SessionState state = session.state();
+        if (stepping || active.current() != null || links.open().isEmpty() || !state.mayRest()) {
+            return;
+        }
+        Backend writer = links.at(ConnectionRole.WRITER);
+        if (writer == null || !state.insertIdUnknown()) {
+            context.metrics().rests.increment();
+            links.giveAllTo(context.pool());
+            return;
+        }
+        stepping = true;
+        InternalQuery.run(writer, "SELECT LAST_INSERT_ID()").thenAccept(answer -> {
+            if (answer.value().isPresent() && session.state() == state) {
+                state.insertIdKnown(answer.value().get());
+                if (active.current() == null) {
+                    context.metrics().rests.increment();
+                    links.giveAllTo(context.pool());
+                }
+            }
+            stepped();
+        });
+    }
+
+    private Duration limit(Request request) {
+        return request.command() < 0
+                ? context.config().times().handshake().multipliedBy(4).dividedBy(5)
+                : context.config().times().leaderWait();
+    }
+
+    private void open(ConnectionRole link, RoleView view, Execution execution) {
+        Request request = execution.request();
+        execution.prepare(Execution.Phase.CONNECTING);
+        startTimer(execution);
+        Optional<SessionLogin> login = session.login();
+        SessionSettings journal = session.state().journal();
+        boolean leaves =
+                request.statement().kind() == Kind.USE || request.isWithoutDatabase(); // a database that may be gone
+        stepping = login.isPresent()
+                && opener.open(link, view, login.get(), leaves ? "" : journal.database(), journal.first());
+    }
+
+    /** Closes connections that no longer fit the role. The former leader may first answer the command in flight. */
+    private void closeUnfit(RoleView view) {
+        links.unfitWriter(view).ifPresent(writer -> {
+            switch (losses.drain(writer)) {
+                case FINISH -> {
+                    if (!writer.route().local()) {
+                        giveUpLater(writer, context.config().times().leaderWait());
+                    }
+                }
+                case AWAIT_OUTCOME -> giveUpLater(writer, FORMER_LEADER_GRACE);
+                case CLOSE -> losses.lose(writer);
+            }
+        });
+        links.closeUnfitReader(view);
+    }
+
+    /** Bounds the wait for a former leader, which may be unreachable. */
+    private void giveUpLater(Backend writer, Duration delay) {
+        InFlightCommand last = active.inFlight();
+        var unused = loop.schedule(() -> giveUp(writer, last), delay.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void giveUp(Backend writer, @Nullable InFlightCommand last) {
+        if (active.inFlight() == last && links.has(writer)) {
+            losses.lose(writer);
+        }
+    }
+
+    /** The node's role or leader has changed. */
+    void roleChanged(RoleView view) {
+        closeUnfit(view);
+        if (opener.giveUpIfUnfit(view)) {
+            stepping = false;
+        }
+        tryAtOnce();
+        dispatch();
+    }
+
+    /** The session starts over, perhaps as somebody else: what was begun for it before is of no use. */
+    void startOver() {
+        if (opener.giveUp()) {
+            stepping = false;
+        }
+        tryAtOnce();
+        full = null;
+    }
+
+    /** What failed before says nothing of the next attempt. */
+    private void tryAtOnce() {
+        ScheduledFuture<?> paused = pause;
+        if (paused != null) {
+            pause = null;
+            paused.cancel(false);
+            stepping = false;
+        }
+        failures = 0;
+    }
+
+    private void startTimer(Execution execution) {
+        execution.startTimer(loop, limit(execution.request()), context.metrics().waitingForLeader, this);
+    }
+
+    @Override
+    public void opened(Backend backend) {
+        full = null;
+        if (backend.route().link() == ConnectionRole.READER) {
+            session.state().readerOpened();
+        }
+        stepped();
+    }
+
+    @Override
+    public void lostWhileOpening() {
+        stepped();
+    }
+
+    @Override
+    public void refused(ErrPacket error) {
+        stepping = false;
+        Request request = active.current();
+        if (request == null) {
+            return;
+        }
+        if (!ProxyErrors.isConnectionLost(error)) {
+            active.fail(error);
+        } else if (request.large() || (request.form() == null && request.command() >= 0)) {
+            session.client().close(); // the client does not listen
+        } else {
+            session.client().refuseAndClose(error);
+        }
+    }
+
+    @Override
+    public void notOpened(ConnectionRole link, SocketAddress address, Throwable failure) {
+        full = null;
+        if (failure instanceof SqlException refused && ProxyErrors.isTooManyConnections(refused.error())) {
+            full = refused.error();
+            context.idle().press();
+        } else if (failure instanceof SqlException refused
+                && ProxyErrors.isAccountLimit(refused.error())
+                && failures == 0) {
+            context.pool().clear(); // connections that no session has count for the limit
+        } else if (failure instanceof SqlException refused && !ProxyErrors.isNotLeading(refused.error())) {
+            loginRefused(link, refused.error());
+            return;
+        }
+        log.debug("session {}: no connection to {}: {}", session.id(), address, failure.toString());
+        failures = Math.min(failures + 1, MAX_RETRY_FACTOR);
+        pause = loop.schedule(
+                () -> {
+                    pause = null;
+                    stepped();
+                },
+                RETRY_MILLIS * failures,
+                TimeUnit.MILLISECONDS);
+    }
+
+    private void loginRefused(ConnectionRole link, ErrPacket error) {
+        Request request = active.current();
+        if (request != null && link == ConnectionRole.READER) {
+            request.forLeader(true); // what it lacks, the default database for one, may not have arrived here
+            stepped();
+        } else if (request == null || request.command() < 0) {
+            refused(error);
+        } else if (ProxyErrors.isDatabaseUnavailable(error) && !request.isWithoutDatabase()) {
+            request.withoutDatabase();
+            stepped();
+        } else if (ProxyErrors.isLoginRefused(error)) {
+            session.client().endAfterCommand();
+            refused(ProxyErrors.accountChanged(error));
+        } else {
+            refused(error);
+        }
+    }
+
+    @Override
+    public void poll(Execution execution) {
+        if (stepping) {
+            startTimer(execution);
+        } else {
+            dispatch();
+        }
+    }
+
+    @Override
+    public void expired(Execution execution, Duration waited) {
+        context.metrics().leaderTimeouts.increment();
+        active.fail(full == null ? nobody(execution.request(), waited) : full);
+    }
+
+    private ErrPacket nobody(Request request, Duration waited) {
+        if (session.isPeer()) {
+            return ProxyErrors.notLeading();
+        }
+        RoleView view = context.cluster().role();
+        return request.readsRows() && !view.readable()
+                ? ProxyErrors.noReader(waited, view.reason())
+                : ProxyErrors.noLeader(waited);
+    }
+}

@@ -1,0 +1,564 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.log.io.FailureText;
+import io.shareddb.log.position.Gtid;
+import io.shareddb.protocol.capability.Capability;
+import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.packet.SessionChange;
+import io.shareddb.protocol.relay.ResponseStream;
+import io.shareddb.proxy.core.CommitPolicy;
+import io.shareddb.proxy.core.CrashSuspects;
+import io.shareddb.proxy.core.FailurePolicy.Outcome;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.client.Observation;
+import io.shareddb.proxy.mysql.client.OtherNodes;
+import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.cluster.CommitResolution;
+import io.shareddb.proxy.mysql.programs.ProgramState;
+import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.state.PreparedStatement;
+import io.shareddb.proxy.mysql.state.SessionState;
+import io.shareddb.proxy.mysql.state.TrackedChanges;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import io.shareddb.proxy.stats.Execution;
+import io.shareddb.proxy.stats.SlowStatement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A client's command that a backend is executing. Event loop only. */
+@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+public final class InFlightCommand implements ResponseStream.Sink {
+
+    private static final Logger log = LoggerFactory.getLogger(InFlightCommand.class);
+
+    /** Receives the response, and the events that end it. */
+    interface Listener {
+        /** Passes {@code packets}, which this method owns, to the client. */
+        void relay(ByteBuf packets);
+
+        /** The response contains {@code error}. */
+        void failed(ErrPacket error);
+
+        /** The response is complete. */
+        void answered(InFlightCommand done);
+
+        /** This follower's engine refused the command without executing it. */
+        void needsLeader(InFlightCommand refused);
+
+        /** A former leader refused the command without executing it. */
+        void notExecuted(InFlightCommand refused);
+
+        /** The response cannot be completed, and the client has to be told {@code outcome}. */
+        void abandon(InFlightCommand open, Outcome outcome);
+
+        /** The command failed, and the session has to close without an error packet. */
+        void hangUp(InFlightCommand open);
+    }
+
+    private final Session session;
+    private final SessionOrigin origin;
+    private final Listener listener;
+    private final Request request;
+    private final Backend backend;
+    private final ResponseStream stream;
+    private @Nullable Map<String, String> variables;
+    private boolean stateChanged;
+    private boolean explained; // what changed the state
+    private boolean commits;
+    private boolean records; // the OK at hand waits until the cluster has what was set
+    private boolean failed;
+    private boolean interrupted;
+    private boolean hasResult;
+    private @Nullable Gtid held;
+    private boolean resolving;
+    private boolean detached;
+    private final long beganNanos = System.nanoTime();
+    private long heldNanos;
+    private long rowsChanged;
+    private boolean fullScan;
+    private @Nullable ObservedWaits observed;
+
+    InFlightCommand(
+            Session session,
+            SessionOrigin origin,
+            Listener listener,
+            Request request,
+            Backend backend,
+            ResponseStream.Form form) {
+        this.session = session;
+        this.origin = origin;
+        this.listener = listener;
+        this.request = request;
+        this.backend = backend;
+        this.stream = new ResponseStream(
+                form,
+                backend.agreed().capabilities(),
+                session.capabilities(),
+                session.state().lastStatus(),
+                backend.channel().alloc(),
+                this);
+    }
+
+    Request request() {
+        return request;
+    }
+
+    public Backend backend() {
+        return backend;
+    }
+
+    ResponseStream stream() {
+        return stream;
+    }
+
+    /** When it was sent, as {@link System#nanoTime}. Any thread. */
+    public long beganNanos() {
+        return beganNanos;
+    }
+
+    boolean failed() {
+        return failed;
+    }
+
+    /** Its error {@linkplain ProxyErrors#escapesHandlers escapes handlers}. */
+    boolean interrupted() {
+        return interrupted;
+    }
+
+    /** What it cost. */
+    public Execution execution(long micros) {
+        return new Execution(
+                micros, backend.route().link() == ConnectionRole.WRITER, failed, fullScan, stream.rows(), rowsChanged);
+    }
+
+    /** What it has waited for, as far as that was seen. */
+    SlowStatement.Waits waits() {
+        ObservedWaits seen = observed == null ? new ObservedWaits(beganNanos) : observed;
+        return seen.with(beganNanos - request.receivedNanos(), heldNanos);
+    }
+
+    /** The engine was asked what it does. */
+    public void observe(Observation now) {
+        if (observed == null) {
+            observed = new ObservedWaits(beganNanos);
+        }
+        observed.add(now, System.nanoTime());
+    }
+
+    private void noteVariable(SessionChange.SystemVariable variable) {
+        Map<String, String> known = variables;
+        if (known == null) {
+            known = new HashMap<>(2);
+            variables = known;
+        }
+        known.put(variable.name(), variable.value());
+    }
+
+    /** What the engine said of the session's state, where the text of the command did not. */
+    SessionState.Reported reported() {
+        Map<String, String> known = variables;
+        return known == null && !stateChanged
+                ? SessionState.Reported.NOTHING
+                : new SessionState.Reported(known == null ? Map.of() : known, stateChanged, explained);
+    }
+
+    /** Drops the results of pending waits, because the session no longer follows this response. */
+    void detach() {
+        detached = true;
+    }
+
+    /** An OK with a known GTID waits for the log. */
+    boolean isHeld() {
+        return held != null;
+    }
+
+    @Override
+    public void bytes(ByteBuf packets) {
+        listener.relay(packets);
+    }
+
+    @Override
+    public boolean result(OkPacket ok) {
+        session.state().answered(backend.route().link(), ok.status());
+        explained |= isExplained();
+        backend.heard(ok.changes());
+        if (request.statement().hasOwnSettings()) {
+            backend.restoresSettings();
+        }
+        session.state().diagnosed(ok.warnings() > 0);
+        rowsChanged += ok.affectedRows();
+        fullScan |= ok.status().has(StatusFlag.NO_INDEX_USED) || ok.status().has(StatusFlag.NO_GOOD_INDEX_USED);
+        noteInsertId(ok);
+        if (ok.endOfRows()) {
+            session.state().selectedAt(backend.route().link());
+        }
+        if (!hasResult && backend.route().local()) {
+            origin.executed(request);
+        }
+        hasResult = true;
+        @Nullable String committed = null;
+        long seq = 0;
+        for (SessionChange change : ok.changes()) {
+            if (change instanceof SessionChange.SystemVariable variable) {
+                if (variable.name().equals("last_gtid")) { // empty after the reset of a pooled connection; no setting
+                    committed = variable.value().isEmpty() ? committed : variable.value();
+                } else if (variable.name().equals(TrackedChanges.SEQ)) {
+                    seq = Long.parseLong(variable.value());
+                } else if (variable.name().equals(ProgramState.CHANGED)) {
+                    session.state().programs().announced();
+                } else if (session.context().engine().isFenced(variable.name(), variable.value())) {
+                    fenced(variable.name());
+                    return false;
+                } else if (request.sql().isEmpty()) {
+                    noteVariable(variable);
+                }
+                session.state().changed(variable.name(), variable.value());
+            } else if (change instanceof SessionChange.StateChange state) {
+                stateChanged |= state.changed();
+            } else if (change instanceof SessionChange.Gtids gtids) {
+                committed = gtids.text();
+            } else if (change instanceof SessionChange.Schema schema) {
+                session.state().journal().database(schema.name());
+            } else if (change instanceof SessionChange.TransactionCharacteristics next
+                    && next.sql().isEmpty()) {
+                session.state().nextTransactionIsAsAny();
+            }
+        }
+        if (seq > 0) {
+            session.seen(seq);
+        }
+        Statement statement = request.statement();
+        if (stateChanged && statement.kind() == Statement.Kind.OTHER && !statement.pins() && !statement.computes()) {
+            backend.restoresSettings(); // a definition that the leader's node has rewritten
+        }
+        records = backend.route().local()
+                && (statement.setsGlobals() || statement.changesEvents())
+                && !ok.status().has(StatusFlag.MORE_RESULTS);
+        boolean passes = passesGate(committed, seq);
+        if (passes && records) {
+            recordVariables();
+            return false;
+        }
+        return passes;
+    }
+
+    /** Closes the session before it can do harm, because a statement has bypassed the policy. */
+    private void fenced(String variable) {
+        log.warn("session {} changed {} indirectly and is being closed", session.id(), variable);
+        if (!detached) {
+            session.client()
+                    .refuseAndClose(
+                            ProxyErrors.refused(new StatementPolicy.Refusal(
+                                    "a change of " + variable, "this session's writes would not be replicated")),
+                            (stream.lastSequence() + 1) & 0xff);
+        }
+    }
+
+    /** False if the OK has to wait until the log has {@code committed}. */
+    private boolean passesGate(@Nullable String committed, long seq) {
+        Backend.Route route = backend.route();
+        CommitPolicy.Check check =
+                CommitPolicy.onSuccess(committed != null, route.link() == ConnectionRole.WRITER, route.local());
+        if (check == CommitPolicy.Check.NONE) {
+            return true;
+        }
+        String gtid = Objects.requireNonNull(committed);
+        commits = true;
+        session.state().committed(gtid);
+        if (seq > 0) {
+            session.state().committedIn(seq);
+        }
+        if (check == CommitPolicy.Check.DONE_BY_LEADER) {
+            return true;
+        }
+        session.countAsWriter();
+        return isCommitted(gtid);
+    }
+
+    /** What was set is told to be set when it is so for the cluster, and not before. */
+    private void recordVariables() {
+        backend.channel().config().setAutoRead(false);
+        session.context()
+                .cluster()
+                .recordVariables()
+                .thenComposeAsync(
+                        recorded -> spreadVariables(), backend.channel().eventLoop())
+                .whenComplete((done, failure) -> backend.channel().eventLoop().execute(() -> {
+                    if (detached) {
+                        return; // the client has gone, or the connection has
+                    }
+                    backend.channel().config().setAutoRead(true);
+                    if (failure != null) {
+                        log.warn(
+                                "global variables were set, but are not yet stored for all engines: {}",
+                                FailureText.of(failure));
+                    }
+                    boolean leads = session.context().cluster().role().writable();
+                    take(CommitPolicy.onVariablesStored(failure == null, leads));
+                }));
+    }
+
+    /** The client's next session may begin on any node. One that lags takes the values later, by itself. */
+    private CompletionStage<Void> spreadVariables() {
+        if (!request.statement().setsGlobals()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        long seq = session.context().cluster().history().committedSeq();
+        return OtherNodes.ask(session, "SHOW SHAREDDB VARIABLES " + seq, OtherNodes.PEER_WAIT)
+                .thenRun(() -> {});
+    }
+
+    private void noteInsertId(OkPacket ok) {
+        Statement statement = request.statement();
+        boolean writes = statement.changesRows() || statement.kind() == Statement.Kind.OTHER;
+        boolean unsaid = statement.kind() == Statement.Kind.LOAD || statement.callsRoutine() || ok.endOfRows();
+        if (ok.lastInsertId() != 0) {
+            session.state().insertIdMade();
+        } else if (backend.route().link() == ConnectionRole.WRITER && writes && unsaid) {
+            session.state().insertIdMayBeMade();
+        }
+    }
+
+    /**
+     * MariaDB reports a change of state where a statement was prepared before, and where one is executed in a database
+     * of its own.
+     */
+    private boolean isExplained() {
+        PreparedStatement prepared = request.prepared();
+        boolean elsewhere = prepared != null
+                && !prepared.database().equals(session.state().journal().database());
+        return elsewhere || backend.preparedSinceHeard() || backend.mayRestoreSettings();
+    }
+
+    /**
+     * Tells clients what they asked to be told, not what the proxy asked for. Says how far the history is to other
+     * nodes always, and after a commit to clients that asked for it.
+     */
+    @Override
+    public Optional<OkPacket> replacement(OkPacket ok) {
+        long seq = tellsSeq() ? session.context().cluster().history().committedSeq() : 0;
+        List<SessionChange> shown =
+                session.isPeer() ? ok.changes() : session.state().tracked().shown(ok.changes());
+        boolean announces = session.isPeer() && session.state().programs().mayChange();
+        if (seq == 0 && !announces && shown.size() == ok.changes().size()) {
+            return Optional.empty();
+        }
+        List<SessionChange> changes = new ArrayList<>(shown);
+        if (announces) {
+            changes.add(new SessionChange.SystemVariable(ProgramState.CHANGED, "1"));
+        }
+        if (seq > 0) {
+            changes.add(new SessionChange.SystemVariable(TrackedChanges.SEQ, Long.toString(seq)));
+        }
+        return Optional.of(new OkPacket(
+                ok.endOfRows(),
+                ok.affectedRows(),
+                ok.lastInsertId(),
+                changes.isEmpty()
+                        ? ok.status().without(StatusFlag.SESSION_STATE_CHANGED)
+                        : ok.status().with(StatusFlag.SESSION_STATE_CHANGED),
+                ok.warnings(),
+                ok.info(),
+                changes,
+                ok.sessionTrack()));
+    }
+
+    private boolean tellsSeq() {
+        boolean wanted = session.isPeer()
+                || (commits
+                        && session.state().tracked().seq()
+                        && session.capabilities().has(Capability.SESSION_TRACK));
+        return wanted && backend.route().local() && backend.route().link() == ConnectionRole.WRITER;
+    }
+
+    /** The leader's half of promise 1: nobody hears of a commit that the log does not have. */
+    private boolean isCommitted(String text) {
+        ProxyContext context = session.context();
+        Gtid gtid = context.engine().gtid(text);
+        if (context.gate().isCommitted(gtid)) {
+            context.metrics().passedOks.increment();
+            context.metrics().gateWaited(0);
+            origin.committed(gtid);
+            return true;
+        }
+        long since = System.nanoTime();
+        held = gtid;
+        context.metrics().heldOks.increment();
+        backend.channel().config().setAutoRead(false);
+        context.gate().whenCommitted(gtid).whenComplete((committed, failure) -> backend.channel()
+                .eventLoop()
+                .execute(() -> judged(gtid, since, failure == null && committed)));
+        return false;
+    }
+
+    private void judged(Gtid gtid, long since, boolean committed) {
+        if (committed) {
+            origin.committed(gtid);
+        }
+        heldNanos = System.nanoTime() - since;
+        session.context().metrics().gateWaited(heldNanos);
+        if (detached || resolving) {
+            return; // the client has gone, or the connection has
+        }
+        take(CommitPolicy.onLogAnswer(committed, records));
+    }
+
+    private void take(CommitPolicy.Step step) {
+        switch (step) {
+            case RELEASE -> {
+                held = null;
+                backend.channel().config().setAutoRead(true);
+                stream.release();
+                session.client().flush();
+            }
+            case STORE_VARIABLES -> {
+                held = null;
+                recordVariables();
+            }
+            case RESOLVE -> resolve();
+            case REPORT_UNKNOWN -> listener.abandon(this, Outcome.UNKNOWN);
+        }
+    }
+
+    /** The epoch ended, or the engine is gone, before the log had the transaction: it will tell. */
+    void resolve() {
+        Gtid gtid = held;
+        if (gtid == null || resolving) {
+            return;
+        }
+        resolving = true;
+        ProxyContext context = session.context();
+        new CommitResolution(
+                        context.gate(),
+                        session.channel().eventLoop(),
+                        gtid,
+                        backend.route().epoch(),
+                        context.config().times().leaderWait(),
+                        this::resolved)
+                .look();
+    }
+
+    private void resolved(CommitResolution.Result result) {
+        if (detached) {
+            stream.cancel(); // the client has gone
+            return;
+        }
+        if (result != CommitResolution.Result.UNKNOWN) {
+            session.context().metrics().resolvedCommits.increment();
+        }
+        boolean halfDone = records && result == CommitResolution.Result.COMMITTED;
+        switch (halfDone ? CommitResolution.Result.UNKNOWN : result) {
+            case COMMITTED -> {
+                held = null;
+                stream.release();
+                session.client().flush();
+                if (!detached) { // there was more to come, and it will not
+                    listener.abandon(this, Outcome.UNKNOWN);
+                }
+            }
+            case DROPPED -> listener.abandon(this, Outcome.ROLLED_BACK);
+            case UNKNOWN -> listener.abandon(this, Outcome.UNKNOWN);
+        }
+    }
+
+    @Override
+    public boolean error(ErrPacket error, boolean untouched) {
+        failed = true;
+        interrupted = ProxyErrors.escapesHandlers(error);
+        listener.failed(error);
+        session.state().diagnosed(true);
+        if (session.client().isKilled() && !session.isPeer()) {
+            listener.hangUp(this); // without a word, as engines do
+            return false;
+        }
+        if (backend.route().link() == ConnectionRole.READER && untouched && isForLeader(error) && !request.large()) {
+            backend.answered();
+            request.refusedLocally(true);
+            listener.needsLeader(this);
+            return false;
+        }
+        if (!backend.route().local() && untouched && ProxyErrors.isNotLeading(error)) {
+            backend.answered();
+            listener.notExecuted(this);
+            return false;
+        }
+        if (!backend.route().local() && (ProxyErrors.isOutcomeUnknown(error) || ProxyErrors.isConnectionLost(error))) {
+            request.fingerprint().ifPresent(session.context().suspects()::lost);
+            session.client().endAfterCommand();
+        }
+        if (!backend.route().local() && ProxyErrors.isConnectionLost(error)) {
+            listener.hangUp(this); // the client's driver reports that error by itself
+            return false;
+        }
+        // A routine can raise any error after it has changed the session.
+        if (untouched
+                && error.number() == ProxyErrors.SYNTAX
+                && !request.statement().callsRoutine()) {
+            session.state().unmark();
+        } else if (untouched && !request.statement().callsRoutine()) {
+            session.state().unmarkTables();
+        }
+
+        return true;
+    }
+
+    /** It writes, or the session may do nothing before it has changed its password, which it does there. */
+    private static boolean isForLeader(ErrPacket error) {
+        return error.number() == ProxyErrors.READ_ONLY_TRANSACTION
+                || error.number() == ProxyErrors.OPTION_PREVENTS
+                || ProxyErrors.isPasswordExpired(error);
+    }
+
+    @Override
+    public void localInfile() {
+        session.client().flush();
+        session.channel().config().setAutoRead(true);
+        session.client().commands().passFile(stream.lastSequence(), stream.shift());
+    }
+
+    @Override
+    public long prepared(long statementId, int parameters) {
+        Statement meaning = request.prepares();
+        if (meaning == null) {
+            return statementId;
+        }
+        boolean attributes = session.capabilities().has(Capability.QUERY_ATTRIBUTES);
+        String database = session.state().journal().database();
+        PreparedStatement added =
+                session.state().prepared().add(meaning, request.body(), database, parameters, attributes);
+        added.hint(request.hint());
+        added.cleanup(request.cleanup());
+        added.template(request.text());
+        session.state().prepared().recount(added);
+        backend.install(added.id(), statementId);
+        return added.id();
+    }
+
+    @Override
+    public void done() {
+        backend.answered();
+        CrashSuspects suspects = session.context().suspects();
+        if (!suspects.isEmpty() && (!failed || backend.route().local())) {
+            request.fingerprint().ifPresent(suspects::answered);
+        }
+        listener.answered(this);
+    }
+
+    @Override
+    public void cancelled() {}
+}

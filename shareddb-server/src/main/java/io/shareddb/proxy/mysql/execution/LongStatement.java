@@ -1,0 +1,173 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.shareddb.protocol.relay.HeldPackets;
+import io.shareddb.protocol.relay.ResponseStream.Form;
+import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.proxy.core.ByteBudget;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A {@code COM_QUERY} or {@code COM_STMT_PREPARE} of more than {@link CommandStream#WHOLE_BYTES}. The session receives
+ * all of it outside the heap, checks it on another thread, and frees each part as soon as it has sent that part on.
+ * Event loop only.
+ *
+ * <pre>Waiting → Receiving → Checking → Checked → Sending → Released, or Receiving → Discarding → Released</pre>
+ */
+public final class LongStatement {
+    private static final Logger log = LoggerFactory.getLogger(LongStatement.class);
+
+    private enum State {
+        WAITING,
+        RECEIVING,
+        /** The statement is too long. The client gets the error when it has sent the rest. */
+        DISCARDING,
+        /** Another thread reads the buffers. */
+        CHECKING,
+        CHECKED,
+        SENDING,
+        RELEASED
+    }
+
+    private final Session session;
+    private final Consumer<Request> executor;
+    private final int command;
+    private final int textOffset;
+    private final LongStatementCheck check;
+    private final HeldPackets packets;
+    private final long maxBytes;
+    private final ByteBudget.Reservation room;
+    private State state = State.WAITING;
+    private long admittedNanos;
+
+    /**
+     * Requests memory for the command that waits in the session's {@link CommandStream}.
+     *
+     * @param executor receives the command after it has passed the check
+     * @param textOffset of the statement in the payload
+     */
+    public LongStatement(
+            Session session, Consumer<Request> executor, int command, int textOffset, LongStatementCheck check) {
+        ByteBudget budget = session.context().memory().longStatements();
+        OptionalInt bytes = session.client().commands().largeBytes();
+        this.session = session;
+        this.executor = executor;
+        this.command = command;
+        this.textOffset = textOffset;
+        this.check = check;
+        this.packets = new HeldPackets(session.channel().alloc());
+        this.maxBytes = Math.min(budget.maxBytes(), 1 << 30);
+        // Two statements that reserved packet by packet could wait for each other.
+        this.room =
+                budget.reserve(bytes.isPresent() ? bytes.getAsInt() : maxBytes, false, session.client()::resumeLater);
+    }
+
+    /** Begins to receive if the memory has been granted. */
+    public void resume() {
+        if (state == State.WAITING && room.isGranted()) {
+            state = State.RECEIVING;
+            admittedNanos = System.nanoTime();
+            session.channel().config().setAutoRead(true);
+            session.client().commands().passLarge();
+        }
+    }
+
+    /** Tells whether the bytes that the client sends belong to this statement. */
+    boolean isReceiving() {
+        return state == State.RECEIVING || state == State.DISCARDING;
+    }
+
+    /** Tells whether a backend has received only a part of the statement. */
+    boolean isSending() {
+        return state == State.SENDING;
+    }
+
+    /** Tells whether other sessions wait while the client has been sending for longer than {@code limit}. */
+    public boolean blocksOthersLongerThan(Duration limit, long nowNanos) {
+        return isReceiving() && nowNanos - admittedNanos > limit.toNanos() && room.isContended();
+    }
+
+    /** Takes the next bytes from the client; {@code bytes} is owned by this method. */
+    public void receive(ByteBuf bytes) {
+        try {
+            if (state == State.RECEIVING && packets.wireBytes() + (long) bytes.readableBytes() <= maxBytes) {
+                packets.append(bytes);
+            } else {
+                state = State.DISCARDING;
+                packets.release();
+            }
+        } finally {
+            bytes.release();
+        }
+    }
+
+    /** Checks the statement, which is complete now, and then executes or refuses it. */
+    void received() {
+        session.client().updateReading();
+        if (state == State.DISCARDING) {
+            session.client().reply(ProxyErrors.statementTooLong(maxBytes));
+            return;
+        }
+        state = State.CHECKING;
+        CharSequence text = packets.text(textOffset);
+        var unused = CompletableFuture.supplyAsync(
+                        () -> check.check(text), session.context().checker())
+                .whenCompleteAsync(this::checked, session.channel().eventLoop());
+    }
+
+    private void checked(LongStatementCheck.@Nullable Verdict verdict, @Nullable Throwable failure) {
+        state = State.CHECKED;
+        if (session.isClosed()) {
+            release();
+        } else if (verdict == null) {
+            log.warn("closing session {}: its statement could not be checked", session.id(), failure);
+            session.client().close();
+        } else if (verdict.refusal().isPresent()) {
+            session.client().reply(verdict.refusal().get());
+        } else if (command == CommandCode.QUERY) {
+            executor.accept(new Request(command, verdict.statement(), "", Form.RESULTS, null, true)
+                    .usingInsertId(verdict.usesInsertId()));
+        } else {
+            Statement preparation = Statement.of(Statement.Kind.READ, Statement.Target.LEADER)
+                    .leaving(SessionPin.Reason.LONG_STATEMENT);
+            executor.accept(
+                    new Request(command, preparation, "", Form.PREPARED, null, true).preparing(verdict.statement()));
+        }
+    }
+
+    /** Sends as much as {@code backend} takes now. The caller repeats this when the backend is writable again. */
+    public void sendTo(Backend backend) {
+        state = State.SENDING;
+        Channel channel = backend.channel();
+        while (state == State.SENDING && channel.isWritable()) {
+            ByteBuf chunk = packets.poll();
+            if (chunk != null) {
+                backend.write(chunk);
+            }
+            if (packets.isEmpty()) {
+                release();
+            }
+        }
+    }
+
+    /** Frees the memory, but during the check only when that has ended. Idempotent. */
+    public void release() {
+        if (state != State.CHECKING && state != State.RELEASED) {
+            state = State.RELEASED;
+            packets.release();
+            room.release();
+        }
+    }
+}

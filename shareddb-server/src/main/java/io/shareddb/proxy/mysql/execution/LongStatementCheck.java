@@ -1,0 +1,60 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.engine.mysql.sql.ClientCharset;
+import io.shareddb.engine.mysql.sql.DefinitionText;
+import io.shareddb.engine.mysql.sql.TextTooLargeException;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.sql.StatementClassifier;
+import io.shareddb.proxy.mysql.sql.TrackerChange;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.util.Optional;
+
+/**
+ * Applies the checks of short statements to a {@link LongStatement}. It reads the text with a cursor, so its memory
+ * does not depend on the length. Immutable; any thread.
+ *
+ * @param policy the engine's; empty if this node does not know its engine yet, and leaves the check to the leader
+ * @param backslashEscapes false under {@code NO_BACKSLASH_ESCAPES}
+ * @param multiStatements whether the client may send several statements in one text
+ */
+public record LongStatementCheck(
+        Optional<StatementPolicy> policy, ClientCharset charset, boolean backslashEscapes, boolean multiStatements) {
+
+    private static final StatementPolicy.Refusal OPEN_ALTER = new StatementPolicy.Refusal(
+            "this ALTER TABLE in a text of more than 1 MB",
+            "other nodes might compute different rows; send it as a separate statement");
+
+    /**
+     * The result of the check.
+     *
+     * @param statement the meaning for the session, which is assumed to have state on its connection afterwards
+     */
+    record Verdict(Optional<ErrPacket> refusal, Statement statement, boolean usesInsertId) {}
+
+    /** Checks {@code text}, which has one character for each byte. */
+    Verdict check(CharSequence text) {
+        CharSequence sql = charset.hideTrailingBytesInView(text);
+        return new Verdict(
+                refusal(sql).map(ProxyErrors::refused),
+                StatementClassifier.classifyLong(sql, backslashEscapes, multiStatements),
+                InsertIdUse.isNamedIn(sql));
+    }
+
+    private Optional<StatementPolicy.Refusal> refusal(CharSequence sql) {
+        if (policy.isEmpty()) {
+            return Optional.empty();
+        }
+        if (TrackerChange.isNamedIn(sql, backslashEscapes)) {
+            return Optional.of(TrackerChange.REFUSAL);
+        }
+        try {
+            return DefinitionText.hasOpenAlter(sql, backslashEscapes)
+                    ? Optional.of(OPEN_ALTER)
+                    : policy.get().refuse(sql, backslashEscapes);
+        } catch (TextTooLargeException e) {
+            return Optional.of(OPEN_ALTER);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.shareddb.engine.mysql.history.TransactionDecoder;
+import io.shareddb.engine.mysql.origin.Origin;
+import io.shareddb.log.position.Gtid;
+import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.history.NodeHistory;
+import io.shareddb.proxy.mysql.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the history who made the transactions that a session commits on this node's engine. Event loop only. */
+final class SessionOrigin {
+    private static final int MOST_STATEMENTS = 10;
+    private static final int LONGEST_PROGRAM = 64;
+
+    private final Session session;
+    private final List<String> statements = new ArrayList<>(0);
+    private @Nullable Origin plain;
+
+    SessionOrigin(Session session) {
+        this.session = session;
+    }
+
+    /** The engine has executed {@code request}, or its first statement. */
+    void executed(Request request) {
+        Statement statement = request.statement();
+        if (!(statement.changesRows() || statement.callsRoutine())
+                || statements.size() > MOST_STATEMENTS
+                || history().filter(NodeHistory::recordsStatements).isEmpty()) {
+            return;
+        }
+        String text =
+                statements.size() < MOST_STATEMENTS ? ShownStatement.of(request).summary() : null;
+        statements.add(text == null ? "…" : TransactionDecoder.withoutCredentials(text));
+    }
+
+    /** The log has {@code gtid}, which the session has just committed. */
+    void committed(Gtid gtid) {
+        if (plain == null) {
+            plain = of(session.login().orElseThrow());
+        }
+        Origin origin = statements.isEmpty()
+                ? plain
+                : new Origin(plain.account(), plain.address(), plain.program(), statements);
+        statements.clear();
+        history().ifPresent(history -> history.committed(gtid, origin));
+    }
+
+    private static Origin of(SessionLogin login) {
+        String program = login.program();
+        return new Origin(
+                login.holder().account().user(),
+                login.holder().address().getHostAddress(),
+                program.substring(0, Math.min(program.length(), LONGEST_PROGRAM)),
+                List.of());
+    }
+
+    private Optional<NodeHistory> history() {
+        return session.context().cluster().nodeHistory();
+    }
+
+    /** A command is about to be sent. */
+    void sending() {
+        if (!session.state().inTransaction()) {
+            statements.clear();
+        }
+    }
+
+    /** The session starts over, perhaps as somebody else. */
+    void reset() {
+        plain = null;
+    }
+}

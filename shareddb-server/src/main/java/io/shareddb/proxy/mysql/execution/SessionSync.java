@@ -1,0 +1,188 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.wire.CommandCode;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.backend.InternalQuery;
+import io.shareddb.proxy.mysql.sql.Statement.Kind;
+import io.shareddb.proxy.mysql.sql.Statement.Target;
+import io.shareddb.proxy.mysql.state.PreparedStatement;
+import io.shareddb.proxy.mysql.state.SessionSettings;
+import io.shareddb.proxy.mysql.state.SessionState;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a connection has to do before a command may run on it: make the session's settings, prepare the
+ * statement, reach what a read must see. One step at a time. Event loop only.
+ */
+final class SessionSync {
+    private static final Logger log = LoggerFactory.getLogger(SessionSync.class);
+
+    private final ReadWait reads;
+    private final DefinitionRewriter definitions;
+    private final Runnable done;
+    private final Consumer<ErrPacket> refused;
+
+    /**
+     * @param reads for what reads must see
+     * @param definitions for statements that define something
+     * @param done called after each step that {@link #begin} began
+     * @param refused called instead when the engine will not do what the command needs, or was lost while it did
+     */
+    SessionSync(ReadWait reads, DefinitionRewriter definitions, Runnable done, Consumer<ErrPacket> refused) {
+        this.reads = reads;
+        this.definitions = definitions;
+        this.done = done;
+        this.refused = refused;
+    }
+
+    /** Begins the next step; false if there is none left. */
+    boolean begin(Backend backend, Request request, SessionState state) {
+        if (request.continues()) {
+            return false;
+        }
+        SessionSettings journal = state.journal();
+        boolean writer = backend.route().link() == ConnectionRole.WRITER;
+        List<SessionSettings.Entry> missing = journal.after(backend.journalVersion(), writer);
+        String database = missingDatabase(backend, request, journal);
+        boolean aboutLast =
+                request.statement().target() == Target.LAST; // what is asked in between would be the last one
+        boolean noTables = request.statement().target() == Target.NO_TABLES
+                || request.statement().kind() == Kind.SET;
+        boolean waits = (!database.isEmpty() && !noTables) || (request.reads() && !aboutLast);
+        if (!writer && waits && reads.begin(backend, request, state)) {
+            return true;
+        }
+        if (!missing.isEmpty()) {
+            repeat(backend, request, state, missing.get(0));
+            return true;
+        }
+        backend.journalVersion(journal.version());
+        if (!database.isEmpty()) {
+            choose(backend, request, database, journal);
+            return true;
+        }
+        if (writer && definitions.begin(backend, request, state)) {
+            return true;
+        }
+        PreparedStatement prepared = request.prepared();
+        return prepared != null && begin(backend, request, prepared);
+    }
+
+    /**
+     * Where the command belongs and the connection is not: in the session's default database or, to prepare a
+     * statement, in the one that was the default when its client prepared it. Empty if there is nothing to choose.
+     */
+    private static String missingDatabase(Backend backend, Request request, SessionSettings journal) {
+        if (request.isWithoutDatabase() && backend.database().isEmpty()) {
+            return "";
+        }
+        PreparedStatement prepared = request.prepared();
+        String own = prepared == null || backend.installed(prepared.id()) != null ? "" : prepared.database();
+        String wanted = own.isEmpty() ? journal.database() : own;
+        boolean there = wanted.equals(backend.database()) || request.statement().kind() == Kind.USE;
+        return there ? "" : wanted;
+    }
+
+    /** It may not be there yet, while other settings can be made anywhere. */
+    private void choose(Backend backend, Request request, String database, SessionSettings journal) {
+        if (journal.database().isEmpty()) {
+            refused.accept(ProxyErrors.noDatabase()); // there would be no way back to none
+            return;
+        }
+        InternalQuery.use(backend, database).thenAccept(answer -> {
+            if (answer.error().isEmpty()) {
+                backend.database(database);
+                done.run();
+            } else if (backend.route().link() == ConnectionRole.WRITER
+                    && backend.database().isEmpty()
+                    && request.command() >= 0
+                    && ProxyErrors.isDatabaseUnavailable(answer.error().get())) {
+                request.withoutDatabase();
+                done.run();
+            } else {
+                failed(backend, request, answer);
+            }
+        });
+    }
+
+    /** The engine will not do what the command needs: another one might. */
+    private void failed(Backend backend, Request request, InternalQuery.Answer answer) {
+        if (endedEngine(answer)) {
+            return;
+        }
+        if (!answer.isLost() && backend.route().link() == ConnectionRole.WRITER) {
+            refused.accept(answer.error().orElseThrow());
+            return;
+        }
+        if (!answer.isLost()) {
+            request.forLeader(true); // what it names may not have arrived here; the next command tries again
+        }
+        done.run();
+    }
+
+    /**
+     * What the client once asked for may have ended the engine: no other one gets it. @return whether the client is
+     * told so
+     */
+    private boolean endedEngine(InternalQuery.Answer answer) {
+        boolean ended = answer.error().filter(ProxyErrors::isConnectionLost).isPresent();
+        if (ended) {
+            refused.accept(ProxyErrors.connectionLost());
+        }
+        return ended;
+    }
+
+    private boolean begin(Backend backend, Request request, PreparedStatement prepared) {
+        Backend.Installed installed = backend.installed(prepared.id());
+        if (installed == null) {
+            byte[] sql = prepared.sql();
+            if (sql == null) {
+                throw new IllegalStateException("a long prepared statement outlived its connection");
+            }
+            InternalQuery.prepare(backend, sql).thenAccept(answer -> {
+                if (answer.error().isEmpty()) {
+                    backend.install(prepared.id(), answer.statementId());
+                    done.run();
+                } else {
+                    failed(backend, request, answer);
+                }
+            });
+            return true;
+        }
+        if (prepared.hasHeld() && request.longDataSentTo() != backend && request.command() != CommandCode.STMT_RESET) {
+            prepared.sendHeld(backend, installed.id());
+            request.longDataSentTo(backend);
+        }
+        return false;
+    }
+
+    /** Makes a setting of the session on a connection that lacks it. No command runs there without the setting. */
+    private void repeat(Backend backend, Request request, SessionState state, SessionSettings.Entry entry) {
+        InternalQuery.run(backend, entry.sql()).thenAccept(answer -> {
+            if (endedEngine(answer)) {
+                return;
+            }
+            ErrPacket error = answer.error().orElse(null);
+            if (error == null || ProxyErrors.isPasswordExpired(error)) { // the session may only change its password
+                backend.journalVersion(entry.version());
+            } else if (answer.isLost() || ProxyErrors.isNotLeading(error)) {
+                var unused = backend.channel().close();
+            } else if (backend.route().link() == ConnectionRole.READER) {
+                request.forLeader(true);
+            } else {
+                log.info(
+                        "closing a session, because its variable {} cannot be restored: {}",
+                        entry.names(),
+                        error.message());
+                state.settingLost();
+            }
+            done.run();
+        });
+    }
+}

@@ -1,0 +1,201 @@
+package io.shareddb.proxy.mysql.execution;
+
+import io.shareddb.engine.mysql.outcome.CommitOutcome;
+import io.shareddb.engine.mysql.outcome.CommitOutcomes;
+import io.shareddb.engine.mysql.outcome.TrackedTransaction;
+import io.shareddb.engine.mysql.outcome.TransactionToken;
+import io.shareddb.protocol.packet.ColumnDefinition;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.TextResult;
+import io.shareddb.protocol.packet.TextRow;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.backend.InternalQuery;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.sql.ProxyStatement;
+import io.shareddb.proxy.mysql.sql.Statement;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A session's part in {@link CommitOutcomes}, next to the leader's engine: it hands out the token of the open
+ * transaction, sets its marker before {@code COMMIT}, and answers questions about outcomes. Event loop only.
+ */
+public final class SessionTokens {
+    private static final String VARIABLE = "shareddb_transaction";
+    private static final List<ColumnDefinition> OUTCOME =
+            Stream.of("outcome", "seq", "reason").map(ColumnDefinition::text).toList();
+
+    /** A COMMIT that fails so has logged nothing: syntax, lock wait, deadlock, read-only, XA. */
+    private static final Set<Integer> REFUSALS = Set.of(1064, 1205, 1213, 1290, 1399);
+
+    private final Session session;
+    private final ActiveCommand active;
+    private final Backend.Owner owner;
+
+    private @Nullable TrackedTransaction transaction;
+    private @Nullable Prepared prepared;
+
+    /** The step before {@code request} is done; {@code answer} replaces sending it, unless it is null. */
+    private record Prepared(Request request, @Nullable Runnable answer) {}
+
+    SessionTokens(Session session, ActiveCommand active, Backend.Owner owner) {
+        this.session = session;
+        this.active = active;
+        this.owner = owner;
+    }
+
+    public static boolean answers(ProxyStatement statement) {
+        return statement instanceof ProxyStatement.ShowOutcome
+                || (statement instanceof ProxyStatement.Select select
+                        && select.variable().equals(VARIABLE));
+    }
+
+    /** Begins the step that {@code request} needs first, and calls {@code done} after it; false if there is none. */
+    public boolean prepare(Request request, Backend backend, Runnable done) {
+        if (!backend.route().local() || (prepared != null && prepared.request() == request)) {
+            return false;
+        }
+        if (request.forLeadersProxy() instanceof ProxyStatement.ShowOutcome question) {
+            resolve(question)
+                    .thenAcceptAsync(
+                            answer -> {
+                                prepared = new Prepared(request, answer);
+                                done.run();
+                            },
+                            session.channel().eventLoop());
+            return true;
+        }
+        if (transaction == null || request.statement().kind() != Statement.Kind.COMMIT) {
+            return false;
+        }
+        InternalQuery.run(backend, transaction.token().marker().sql()).thenAccept(answer -> {
+            ErrPacket error = answer.error().orElse(null);
+            prepared = new Prepared(request, error == null ? null : () -> active.fail(error));
+            done.run();
+        });
+        return true;
+    }
+
+    private CompletionStage<Runnable> resolve(ProxyStatement.ShowOutcome question) {
+        Optional<TransactionToken> token = TransactionToken.parse(question.token());
+        if (token.isEmpty()) {
+            return CompletableFuture.completedFuture(() -> active.fail(ProxyErrors.malformedToken()));
+        }
+        return outcomes()
+                .resolve(token.get())
+                .thenApply(outcome -> () -> reply(new TextResult(OUTCOME, List.of(row(outcome)))));
+    }
+
+    private static TextRow row(CommitOutcome outcome) {
+        return TextRow.of(
+                outcome.state().label(), outcome.seq() == 0 ? null : Long.toString(outcome.seq()), outcome.reason());
+    }
+
+    private CommitOutcomes outcomes() {
+        return session.context().cluster().nodeHistory().orElseThrow().outcomes(); // a leader is a member
+    }
+
+    /** Called right before {@code request} is sent; true if it was dealt with here instead. */
+    boolean intercept(Request request, Backend backend) {
+        Runnable answer = prepared != null && prepared.request() == request ? prepared.answer() : null;
+        prepared = null;
+        if (answer != null) {
+            answer.run();
+            return true;
+        }
+        if (backend.route().local() && request.forLeadersProxy() instanceof ProxyStatement.Select select) {
+            issue(select.column(), backend);
+            return true;
+        }
+        if (transaction == null || !mayCommit(request.statement())) {
+            return false;
+        }
+        if (request.statement().kind() != Statement.Kind.COMMIT) {
+            active.fail(ProxyErrors.commitsWithoutToken());
+            return true;
+        }
+        if (!transaction.beginCommit()) {
+            owner.lost(backend);
+            return true;
+        }
+        return false;
+    }
+
+    private static boolean mayCommit(Statement statement) {
+        return statement.kind() == Statement.Kind.SET
+                ? statement.settings().contains("autocommit")
+                : statement.mayCommit(true);
+    }
+
+    private void issue(String column, Backend backend) {
+        if (!session.state().inTransaction()) {
+            active.fail(ProxyErrors.noToken("no transaction is open; read it directly before COMMIT"));
+            return;
+        }
+        if (transaction == null) {
+            transaction = outcomes()
+                    .track(
+                            backend.route().epoch(),
+                            revoked -> session.channel().eventLoop().execute(() -> rollBack(revoked, backend)))
+                    .orElse(null);
+        }
+        if (transaction == null) {
+            active.fail(ProxyErrors.noToken("too many transactions with a commit token are undecided"));
+        } else {
+            reply(TextResult.of(column, transaction.token().text()));
+        }
+    }
+
+    /** The engine rolls back when its connection closes; the client hears of it as after any such loss. */
+    private void rollBack(TrackedTransaction revoked, Backend backend) {
+        if (revoked.equals(transaction)) {
+            owner.lost(backend);
+        }
+    }
+
+    private void reply(TextResult result) {
+        session.client()
+                .reply(result.payloads(session.capabilities(), session.state().lastStatus()));
+    }
+
+    /** Whether the answer to a {@code COMMIT} with a token is awaited. It must be heard even if the client has gone. */
+    boolean isCommitting() {
+        return transaction != null && transaction.isCommitting();
+    }
+
+    /** The engine answers the command at hand with {@code error}. */
+    void failed(ErrPacket error) {
+        if (transaction != null && REFUSALS.contains(error.number())) {
+            transaction.commitAnswered();
+        }
+    }
+
+    /** The engine has answered {@code done}, and the log has what it committed. */
+    void answered(InFlightCommand done) {
+        if (transaction == null) {
+            return;
+        }
+        boolean committing = transaction.isCommitting();
+        if (!done.failed()) {
+            transaction.commitAnswered();
+        }
+        boolean rolledBack = !done.failed() && done.request().statement().kind() == Statement.Kind.ROLLBACK;
+        if (committing || rolledBack || !session.state().inTransaction()) {
+            release();
+        }
+    }
+
+    /** The transaction is over, or its connection is. */
+    public void release() {
+        if (transaction != null) {
+            transaction.release();
+            transaction = null;
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.shareddb.proxy.mysql.local;
+
+import io.netty.buffer.ByteBuf;
+import io.shareddb.engine.mysql.relay.ReaderDump;
+import io.shareddb.engine.mysql.relay.ReaderRequest;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.protocol.command.ComRegisterReplica;
+import io.shareddb.protocol.command.Command;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.OkPacket;
+import io.shareddb.protocol.relay.ProtocolErrors;
+import io.shareddb.protocol.wire.MalformedPacketException;
+import io.shareddb.protocol.wire.Packets;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.client.BinlogReaders;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.cluster.ClusterAccess;
+import io.shareddb.proxy.mysql.cluster.LocalEngine;
+import io.shareddb.proxy.mysql.state.BinlogSettings;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The commands of replicas and other binlog readers, answered from the log of this node. Event loop only. */
+@SuppressWarnings("FutureReturnValueIgnored") // closing cannot fail in a way that matters
+public final class BinlogCommands {
+    private static final Logger log = LoggerFactory.getLogger(BinlogCommands.class);
+    private static final String READS_BINLOG = "REPLICATION SLAVE";
+    private static final String SEES_ACCOUNTS = "SUPER";
+    private static final int CHECK_SECONDS = 2;
+
+    /** For so many checks in a row the engine may fail to tell a reader's privileges: it may be restarting. */
+    private static final int MAX_FAILED_CHECKS = 30;
+
+    private static final ErrPacket DENIED = new ErrPacket(
+            1227, "42000", "Access denied; you need the " + READS_BINLOG + " privilege for this operation");
+    private static final ErrPacket UNAVAILABLE = new ErrPacket(
+            1290, "HY000", "this node has no running engine or no leader; read the binlog from another node");
+    private static final ErrPacket TOO_MANY = new ErrPacket(
+            1040, "08004", "Too many connections: this node has " + BinlogReaders.MAX + " binlog readers");
+
+    private final Session session;
+    private final ClusterAccess cluster;
+    private final Runnable beginDump;
+
+    /** @param beginDump resets the session and gives its channel to the dump */
+    public BinlogCommands(Session session, Runnable beginDump) {
+        this.beginDump = beginDump;
+        this.session = session;
+        this.cluster = session.context().cluster();
+    }
+
+    /** Answers a dump command or {@code COM_REGISTER_SLAVE}; {@code packet} is owned by this method. */
+    public void execute(ByteBuf packet) {
+        Command command;
+        try {
+            command = Command.read(
+                    packet.skipBytes(Packets.HEADER_BYTES), session.capabilities(), StandardCharsets.UTF_8);
+        } catch (MalformedPacketException | IllegalArgumentException e) {
+            session.client().reply(ProtocolErrors.malformed("replication command"));
+            return;
+        } finally {
+            packet.release();
+        }
+        withPrivileges(granted -> {
+            if (granted.isEmpty()) {
+                session.client().reply(UNAVAILABLE);
+            } else if (!granted.get().contains(READS_BINLOG)) {
+                session.client().reply(DENIED);
+            } else if (command instanceof ComRegisterReplica) {
+                session.client().reply(OkPacket.of(session.state().lastStatus()));
+            } else {
+                dump(command, granted.get().contains(SEES_ACCOUNTS));
+            }
+        });
+    }
+
+    private void dump(Command command, boolean accounts) {
+        BinlogSettings settings = session.state().binlog();
+        Optional<String> unsupported = settings.unsupported();
+        Optional<LogArchive> archive = cluster.archive();
+        Optional<LocalEngine> engine = session.context().engine().last();
+        if (unsupported.isPresent()) {
+            session.client().reply(new ErrPacket(1236, "HY000", unsupported.get()));
+            return;
+        }
+        if (archive.isEmpty() || engine.isEmpty() || cluster.refusesReads().isPresent()) {
+            session.client().reply(UNAVAILABLE);
+            return;
+        }
+        ReaderRequest request = settings.request(command);
+        ReaderDump dump =
+                new ReaderDump(archive.get(), engine.get().family().relay(), session.channel(), request, accounts);
+        if (!session.context().binlogReaders().start(dump)) {
+            session.client().reply(TOO_MANY);
+            return;
+        }
+        log.info(
+                "session {} is reading the binlog: account={} client={} serverId={}",
+                session.id(),
+                session.account().map(Accounts.Account::user).orElse(""),
+                session.channel().remoteAddress(),
+                request.serverId());
+        beginDump.run();
+        watch(accounts ? Set.of(READS_BINLOG, SEES_ACCOUNTS) : Set.of(READS_BINLOG), 0);
+    }
+
+    /** Hangs up on a reader that has lost its privileges, or that would wait in vain on a node that is cut off. */
+    private void watch(Set<String> needed, int failedChecks) {
+        Runnable check = () -> withPrivileges(granted -> {
+            boolean allowed = granted.map(all -> all.containsAll(needed)).orElse(failedChecks < MAX_FAILED_CHECKS);
+            if (allowed && cluster.refusesReads().isEmpty()) {
+                watch(needed, granted.isPresent() ? 0 : failedChecks + 1);
+            } else {
+                session.channel().close();
+            }
+        });
+        session.channel().eventLoop().schedule(check, CHECK_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** {@code action} gets nothing if they cannot be read, and is not called once the session has ended. */
+    private void withPrivileges(Consumer<Optional<Set<String>>> action) {
+        session.context()
+                .accounts()
+                .privileges(session.account().orElseThrow())
+                .whenCompleteAsync(
+                        (granted, failure) -> {
+                            if (!session.isClosed()) {
+                                action.accept(Optional.ofNullable(granted));
+                            }
+                        },
+                        session.channel().eventLoop());
+    }
+}

@@ -1,0 +1,118 @@
+package io.shareddb.proxy.mysql.local;
+
+import io.shareddb.engine.mysql.relay.BinlogFile;
+import io.shareddb.log.archive.Committed;
+import io.shareddb.log.archive.LogArchive;
+import io.shareddb.protocol.packet.ColumnDefinition;
+import io.shareddb.protocol.packet.TextResult;
+import io.shareddb.protocol.packet.TextRow;
+import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.sql.BinlogStatement;
+import io.shareddb.proxy.mysql.sql.BinlogStatement.Question;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Answers questions about the binlog for the one that readers get from the log. Event loop only. */
+public final class BinlogStatements {
+    private static final Set<String> MONITORS = Set.of("REPLICATION CLIENT", "BINLOG MONITOR", "SUPER");
+    private static final String START = String.valueOf(BinlogFile.START);
+
+    private final Session session;
+    private final ProxyContext context;
+    private final boolean mySql;
+
+    public BinlogStatements(Session session) {
+        this.session = session;
+        this.context = session.context();
+        this.mySql = context.engine()
+                .last()
+                .filter(engine -> engine.family().name().equals("mysql"))
+                .isPresent();
+    }
+
+    /** Completes on the event loop with the answer; empty if an engine has to execute the statement. */
+    public CompletionStage<Optional<Reply>> execute(BinlogStatement statement) {
+        if (statement instanceof BinlogStatement.Settings settings) {
+            session.state().binlog(session.state().binlog().with(settings));
+        }
+        Optional<LogArchive> archive = context.cluster().archive();
+        if (!(statement instanceof Question question) || archive.isEmpty() || !isForThisNode(question)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return context.accounts()
+                .privileges(session.account().orElseThrow())
+                .thenApplyAsync(
+                        granted -> Collections.disjoint(granted, MONITORS)
+                                        && !(question == Question.REPLICA_STATUS && granted.contains("SLAVE MONITOR"))
+                                ? Optional.<TextResult>empty()
+                                : Optional.of(answer(question, archive.get())),
+                        context.binlogReaders().lookups())
+                .exceptionally(failure -> Optional.empty())
+                .thenApplyAsync(
+                        answer -> answer.map(Reply.Result::new),
+                        session.channel().eventLoop());
+    }
+
+    /** The leader knows where the history ends: a snapshot that is taken under a lock relies on that. */
+    private boolean isForThisNode(Question question) {
+        return switch (question) {
+            case STATUS, FILES ->
+                session.isPeer() || context.cluster().leaderEndpoint().isEmpty();
+            case SELECT_PURGED, SHOW_PURGED, REPLICA_UPDATES -> mySql;
+            case SLAVE_UPDATES, REPLICA_STATUS -> true;
+        };
+    }
+
+    /** Any thread; reads files. */
+    private TextResult answer(Question question, LogArchive archive) {
+        long first = archive.firstSeq();
+        Committed end = archive.committed();
+        return switch (question) {
+            case STATUS -> status(end);
+            case REPLICA_STATUS ->
+                new TextResult(
+                        List.of(ColumnDefinition.text(mySql ? "Replica_IO_State" : "Slave_IO_State")), List.of());
+            case FILES ->
+                new TextResult(
+                        List.of(ColumnDefinition.text("Log_name"), ColumnDefinition.number("File_size")),
+                        Stream.of(first, end.seq() + 1)
+                                .distinct()
+                                .map(seq -> TextRow.of(BinlogFile.name(seq), START))
+                                .toList());
+            case SELECT_PURGED ->
+                TextResult.of(
+                        "@@global.gtid_purged", archive.positionAt(first - 1).text());
+            case SHOW_PURGED ->
+                variable("gtid_purged", archive.positionAt(first - 1).text());
+            case SLAVE_UPDATES -> variable("log_slave_updates", "ON");
+            case REPLICA_UPDATES -> variable("log_replica_updates", "ON");
+        };
+    }
+
+    private static TextResult variable(String name, String value) {
+        return new TextResult(
+                List.of(ColumnDefinition.text("Variable_name"), ColumnDefinition.text("Value")),
+                List.of(TextRow.of(name, value)));
+    }
+
+    private TextResult status(Committed end) {
+        List<ColumnDefinition> columns = List.of(
+                ColumnDefinition.text("File"),
+                ColumnDefinition.number("Position"),
+                ColumnDefinition.text("Binlog_Do_DB"),
+                ColumnDefinition.text("Binlog_Ignore_DB"),
+                ColumnDefinition.text("Executed_Gtid_Set"));
+        String[] values = {
+            BinlogFile.name(end.seq() + 1), START, "", "", end.position().text()
+        };
+        int count = mySql ? values.length : values.length - 1;
+        return new TextResult(columns.subList(0, count), List.of(TextRow.of(Arrays.copyOf(values, count))));
+    }
+}

@@ -1,0 +1,187 @@
+package io.shareddb.proxy.mysql.local;
+
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.proxy.mysql.auth.Accounts;
+import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.mysql.backend.Backend;
+import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.client.SessionHandle;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
+import io.shareddb.proxy.mysql.client.SideConnection;
+import io.shareddb.proxy.mysql.cluster.LocalEngine;
+import io.shareddb.proxy.mysql.sql.KillStatement;
+import io.shareddb.proxy.mysql.sql.SessionReferences;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Ends sessions or their statements for {@code KILL}. Sessions of this node are looked up here, others at the other
+ * nodes. Ids of connections of the leader's engine will do as well: {@code performance_schema} and stored routines know
+ * no others.
+ *
+ * <p>Whoever may do so, the statement is ended as the account that executes it, on a connection of its own: engines let
+ * every account end what is its own. Event loop only.
+ */
+public final class KillHandler {
+    private static final int SECONDS = 5;
+
+    private final Session session;
+
+    public KillHandler(Session session) {
+        this.session = session;
+    }
+
+    /** Executes {@code kill}. Completes on the session's event loop. */
+    public CompletionStage<Reply> kill(KillStatement kill) {
+        if (isOwn(kill)) {
+            return CompletableFuture.completedFuture(
+                    kill.queryOnly()
+                            ? new Reply.Failure(ProxyErrors.interrupted())
+                            : new Reply.Fatal(ProxyErrors.killed()));
+        }
+        return end(kill).thenApply(error -> error.<Reply>map(Reply.Failure::new).orElse(Reply.OK));
+    }
+
+    private boolean isOwn(KillStatement kill) {
+        long id = kill.connectionId();
+        return id == KillStatement.OWN || id == session.id() || (id != 0 && id == session.engineId());
+    }
+
+    /**
+     * Executes each {@code KILL} of a text of several statements, and completes with a text in which other statements
+     * with the same answer stand for them: the engine then executes the rest.
+     */
+    CompletionStage<String> killAmong(String sql, List<SessionReferences.Kill> kills) {
+        CompletionStage<StringBuilder> text = CompletableFuture.completedFuture(new StringBuilder());
+        int copied = 0;
+        for (SessionReferences.Kill kill : kills) {
+            String before = sql.substring(copied, kill.start());
+            text = text.thenCompose(done -> endAmong(kill.statement())
+                    .thenApply(answer -> done.append(before).append(answer)));
+            copied = kill.end();
+        }
+        String rest = sql.substring(copied);
+        return text.thenApply(done -> done.append(rest).toString());
+    }
+
+    private CompletionStage<String> endAmong(KillStatement kill) {
+        if (isOwn(kill)) {
+            return CompletableFuture.completedFuture(signal(ProxyErrors.interrupted()));
+        }
+        return end(kill).thenApply(error -> error.map(KillHandler::signal).orElse("DO 0"));
+    }
+
+    private static String signal(ErrPacket error) {
+        return "SIGNAL SQLSTATE '" + error.sqlState() + "' SET MYSQL_ERRNO = " + error.number() + ", MESSAGE_TEXT = '"
+                + error.message().replace("\\", "").replace("'", "\u2019") + "'";
+    }
+
+    /**
+     * Ends what {@code kill} names, another session's; completes on this session's event loop with what stands against
+     * it.
+     */
+    private CompletionStage<Optional<ErrPacket>> end(KillStatement kill) {
+        long id = kill.connectionId();
+        SessionRegistry sessions = session.context().sessions();
+        boolean sessionId = SessionRegistry.isSessionId(id);
+        Optional<SessionHandle> target = sessionId ? sessions.find(id) : sessions.findByEngineId(id);
+        CompletionStage<Optional<ErrPacket>> ended = target.isPresent()
+                ? ifPermitted(target.get(), kill)
+                : !sessionId
+                        ? atLeader(kill)
+                        : session.isPeer()
+                                ? CompletableFuture.completedFuture(Optional.of(ProxyErrors.unknownThread(id)))
+                                : elsewhere(kill);
+        return ended.exceptionally(failure -> Optional.of(ProxyErrors.notKilled(failure)))
+                .thenApplyAsync(error -> error, session.channel().eventLoop());
+    }
+
+    // A session of this proxy.
+
+    private CompletionStage<Optional<ErrPacket>> ifPermitted(SessionHandle target, KillStatement kill) {
+        Optional<Accounts.Account> own = session.account();
+        return target.onLoop(() -> CompletableFuture.completedFuture(target.account()))
+                .thenCompose(owner -> own.isEmpty() || owner.isEmpty()
+                        ? CompletableFuture.completedFuture(false)
+                        : mayKill(own.get(), owner.get()))
+                .thenCompose(permitted -> permitted
+                        ? target.onLoop(() -> target.kill(kill.queryOnly()))
+                        : CompletableFuture.completedFuture(Optional.of(ProxyErrors.notOwner(kill.connectionId()))));
+    }
+
+    private CompletionStage<Boolean> mayKill(Accounts.Account own, Accounts.Account owner) {
+        return own.user().equals(owner.user())
+                ? CompletableFuture.completedFuture(true)
+                : session.context().accounts().mayKill(own, owner);
+    }
+
+    /** Ends the statement that {@code executing} runs for {@code target}. On the event loop of {@code target}. */
+    public static CompletionStage<Optional<ErrPacket>> interrupt(
+            Session target, Backend executing, SessionLogin login, boolean queryOnly) {
+        ProxyContext context = target.context();
+        executing.useNoMore();
+        KillStatement kill = new KillStatement(executing.threadId(), queryOnly);
+        Optional<LocalEngine> engine =
+                context.engine().last().filter(any -> executing.route().local());
+        SideConnection connection = engine.isPresent()
+                ? SideConnection.toEngine(context, login, engine.get())
+                : SideConnection.toPeer(
+                        context, (InetSocketAddress) executing.channel().remoteAddress(), login, false);
+        return connection
+                .run(target.channel().eventLoop(), sql(kill, engine))
+                .thenApply(error -> error.filter(said -> queryOnly || !ProxyErrors.isUnknownThread(said)));
+    }
+
+    private static String sql(KillStatement kill, Optional<LocalEngine> engine) {
+        return engine.map(known -> known.family().sessions().kill(kill.connectionId(), kill.queryOnly()))
+                .orElseGet(() -> "KILL " + (kill.queryOnly() ? "QUERY " : "") + kill.connectionId());
+    }
+
+    // Others.
+
+    /** Asks the other nodes, which know their own; the first that knows it does it. */
+    private CompletionStage<Optional<ErrPacket>> elsewhere(KillStatement kill) {
+        ProxyContext context = session.context();
+        ErrPacket unknown = ProxyErrors.unknownThread(kill.connectionId());
+        Optional<SessionLogin> login = session.login();
+        List<CompletableFuture<Optional<ErrPacket>>> answers = new ArrayList<>();
+        for (InetSocketAddress node :
+                login.isPresent() ? context.cluster().otherEndpoints() : List.<InetSocketAddress>of()) {
+            answers.add(SideConnection.toPeer(context, node, login.get(), true)
+                    .run(session.channel().eventLoop(), sql(kill, Optional.empty()))
+                    .toCompletableFuture()
+                    .completeOnTimeout(Optional.of(unknown), SECONDS, TimeUnit.SECONDS)
+                    .exceptionally(unreachable -> Optional.of(unknown)));
+        }
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApply(all -> answers.stream()
+                        .map(CompletableFuture::join)
+                        .filter(answer -> answer.isEmpty() || !ProxyErrors.isUnknownThread(answer.get()))
+                        .findFirst()
+                        .orElse(Optional.of(unknown)));
+    }
+
+    /** The id of a connection of the leader's engine, which knows better who may do that. */
+    private CompletionStage<Optional<ErrPacket>> atLeader(KillStatement kill) {
+        ProxyContext context = session.context();
+        Optional<SessionLogin> login = session.login();
+        Optional<LocalEngine> engine =
+                context.engine().last().filter(any -> context.cluster().role().writable());
+        Optional<InetSocketAddress> leader = context.cluster().leaderEndpoint();
+        if (login.isEmpty() || (engine.isEmpty() && leader.isEmpty())) {
+            return CompletableFuture.completedFuture(Optional.of(ProxyErrors.noLeader(Duration.ZERO)));
+        }
+        SideConnection connection = engine.isPresent()
+                ? SideConnection.toEngine(context, login.get(), engine.get())
+                : SideConnection.toPeer(context, leader.orElseThrow(), login.get(), false);
+        return connection.run(session.channel().eventLoop(), sql(kill, engine));
+    }
+}

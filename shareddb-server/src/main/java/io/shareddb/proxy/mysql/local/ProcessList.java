@@ -1,0 +1,221 @@
+package io.shareddb.proxy.mysql.local;
+
+import io.shareddb.engine.EngineAccess;
+import io.shareddb.protocol.packet.ColumnDefinition;
+import io.shareddb.protocol.packet.TextResult;
+import io.shareddb.protocol.packet.TextRow;
+import io.shareddb.proxy.mysql.auth.SessionLogin;
+import io.shareddb.proxy.mysql.client.OtherNodes;
+import io.shareddb.proxy.mysql.client.ProcessEntry;
+import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.client.SessionHandle;
+import io.shareddb.proxy.mysql.client.SideConnection;
+import io.shareddb.proxy.mysql.cluster.LocalEngine;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sessions of all nodes, as far as the account that asks may see them: its own, and with the privilege
+ * {@code PROCESS} all. Each node tells about its own; what their statements wait for, it asks its engine as that
+ * account. Event loop only.
+ */
+final class ProcessList {
+    /** How one node asks another for its part. */
+    static final String QUESTION = "SHOW SHAREDDB SESSIONS";
+
+    private static final int SECONDS = 3;
+    private static final int SHORT_INFO = 100; // characters, without FULL
+
+    /** Rows with the states of an engine's connections, and one with the id 0 if the account may see all. */
+    private static final String STATES = "SELECT ID, STATE FROM information_schema.PROCESSLIST"
+            + " UNION ALL SELECT 0, '' FROM information_schema.USER_PRIVILEGES WHERE PRIVILEGE_TYPE = 'PROCESS'"
+            + " AND GRANTEE = CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')"
+            + " UNION ALL SELECT 0, '' FROM information_schema.PROCESSLIST" // through a role
+            + " WHERE USER = '" + EngineAccess.OPERATOR + "'";
+
+    /** MariaDB's further columns. The proxy knows the first alone. */
+    private static final String MARIADB_COLUMNS = Stream.of(
+                    "STAGE TINYINT",
+                    "MAX_STAGE TINYINT",
+                    "PROGRESS DECIMAL(7,3)",
+                    "MEMORY_USED BIGINT",
+                    "MAX_MEMORY_USED BIGINT",
+                    "EXAMINED_ROWS BIGINT",
+                    "SENT_ROWS BIGINT",
+                    "QUERY_ID BIGINT")
+            .map(column -> ", " + column + " PATH '$[9]'")
+            .collect(Collectors.joining(
+                    "",
+                    ", TIME_MS DECIMAL(22,3) PATH '$[8]'",
+                    ", INFO_BINARY BLOB PATH '$[7]', TID BIGINT PATH '$[9]'"));
+
+    private final Session session;
+    private final @Nullable String asked;
+
+    /** @param asked the statement that {@code session} executes to get the list, one character for each byte */
+    ProcessList(Session session, String asked) {
+        this.session = session;
+        this.asked = ProcessEntry.info(asked.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** Those of the whole cluster, by id. Nodes that do not answer in time are left out. */
+    CompletionStage<List<ProcessEntry>> all() {
+        return here().thenCombineAsync(
+                        OtherNodes.ask(session, QUESTION, Duration.ofSeconds(SECONDS)),
+                        (own, rows) -> merge(Stream.concat(
+                                own.stream(),
+                                rows.stream()
+                                        .filter(row -> row.values().size() == ProcessEntry.COLUMNS)
+                                        .map(ProcessEntry::of))),
+                        session.channel().eventLoop());
+    }
+
+    /** What a session's statement waits for is known where it is executed. */
+    private List<ProcessEntry> merge(Stream<ProcessEntry> entries) {
+        Map<Long, String> states = new HashMap<>();
+        List<ProcessEntry> clients = new ArrayList<>();
+        entries.forEach(entry -> {
+            if (entry.peer()) {
+                states.put(entry.id(), entry.state());
+            } else {
+                clients.add(entry.id() == session.id() ? entry.asking(asked) : entry);
+            }
+        });
+        return clients.stream()
+                .map(entry -> entry.in(states.getOrDefault(entry.executedBy(), entry.state())))
+                .sorted(Comparator.comparingLong(ProcessEntry::id))
+                .toList();
+    }
+
+    /** This node's part, peers included. */
+    CompletionStage<List<ProcessEntry>> here() {
+        ProxyContext context = session.context();
+        List<CompletableFuture<Optional<ProcessEntry>>> described = new ArrayList<>();
+        for (SessionHandle other : context.sessions().all()) {
+            described.add(CompletableFuture.supplyAsync(other::processEntry, other.eventLoop()));
+        }
+        String user = session.account().map(account -> account.user()).orElse("");
+        return CompletableFuture.allOf(described.toArray(CompletableFuture[]::new))
+                .thenCombine(states(), (done, states) -> described.stream()
+                        .flatMap(entry -> entry.join().stream())
+                        .filter(entry -> states.containsKey(0L) || entry.user().equals(user))
+                        .map(entry -> entry.in(states.getOrDefault(entry.executedBy(), entry.state())))
+                        .toList());
+    }
+
+    private CompletionStage<Map<Long, String>> states() {
+        ProxyContext context = session.context();
+        Optional<LocalEngine> engine = context.engine().now();
+        Optional<SessionLogin> login = session.login();
+        if (engine.isEmpty() || login.isEmpty()) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        return SideConnection.toEngine(context, login.get(), engine.get())
+                .query(session.channel().eventLoop(), STATES)
+                .thenApply(rows -> {
+                    Map<Long, String> states = new HashMap<>();
+                    for (TextRow row : rows) {
+                        String state = row.text(1);
+                        states.put(Long.parseLong(String.valueOf(row.text(0))), state == null ? "" : state);
+                    }
+                    return states;
+                })
+                .toCompletableFuture()
+                .completeOnTimeout(Map.of(), SECONDS, TimeUnit.SECONDS)
+                .exceptionally(failure -> Map.of());
+    }
+
+    /** As engines answer {@code SHOW PROCESSLIST}. */
+    static TextResult result(List<ProcessEntry> entries, boolean full, boolean mariaDb) {
+        List<ColumnDefinition> columns = new ArrayList<>(List.of(
+                ColumnDefinition.number("Id"),
+                ColumnDefinition.text("User"),
+                ColumnDefinition.text("Host"),
+                ColumnDefinition.text("db"),
+                ColumnDefinition.text("Command"),
+                ColumnDefinition.number("Time"),
+                ColumnDefinition.text("State"),
+                ColumnDefinition.text("Info")));
+        if (mariaDb) {
+            columns.add(ColumnDefinition.text("Progress"));
+        }
+        List<TextRow> rows = new ArrayList<>(entries.size());
+        for (ProcessEntry entry : entries) {
+            String info = entry.info();
+            String shown = info == null || full || info.length() <= SHORT_INFO ? info : info.substring(0, SHORT_INFO);
+            String[] row = {
+                Long.toString(entry.id()),
+                entry.user(),
+                entry.host(),
+                entry.database(),
+                entry.command(),
+                Long.toString(entry.millis() / 1000),
+                entry.state(),
+                shown,
+                "0.000"
+            };
+            rows.add(TextRow.of(mariaDb ? row : Arrays.copyOf(row, row.length - 1)));
+        }
+        return new TextResult(columns, rows);
+    }
+
+    /** A query with the answer of {@code SHOW PROCESSLIST}. */
+    static String query(boolean full, boolean mariaDb) {
+        return "SELECT ID AS Id, USER AS User, HOST AS Host, DB AS db, COMMAND AS Command, TIME AS Time, STATE AS State, "
+                + (full ? "INFO" : "LEFT(INFO, " + SHORT_INFO + ")") + " AS Info"
+                + (mariaDb ? ", 0.000 AS Progress" : "") + " FROM information_schema.PROCESSLIST";
+    }
+
+    /** A table with the same, for use in place of {@code information_schema.PROCESSLIST}. */
+    static String table(List<ProcessEntry> entries, boolean mariaDb) {
+        StringBuilder json = new StringBuilder("[");
+        for (ProcessEntry entry : entries) {
+            json.append(json.length() == 1 ? "[" : ",[").append(entry.id());
+            for (String text : new String[] {entry.user(), entry.host(), entry.database(), entry.command()}) {
+                appendText(json.append(','), text);
+            }
+            json.append(',').append(entry.millis() / 1000);
+            appendText(json.append(','), entry.state());
+            appendText(json.append(','), entry.info());
+            json.append(',').append(entry.millis()).append(",0]");
+        }
+        String bytes = HexFormat.of().formatHex(json.append(']').toString().getBytes(StandardCharsets.UTF_8));
+        return "JSON_TABLE(CONVERT(X'" + bytes + "' USING utf8mb4), '$[*]' COLUMNS (ID BIGINT PATH '$[0]',"
+                + " USER VARCHAR(128) PATH '$[1]', HOST VARCHAR(261) PATH '$[2]', DB VARCHAR(64) PATH '$[3]',"
+                + " COMMAND VARCHAR(16) PATH '$[4]', TIME INT PATH '$[5]', STATE VARCHAR(64) PATH '$[6]',"
+                + " INFO LONGTEXT PATH '$[7]'" + (mariaDb ? MARIADB_COLUMNS : "") + "))";
+    }
+
+    private static void appendText(StringBuilder json, @Nullable String text) {
+        if (text == null) {
+            json.append("null");
+            return;
+        }
+        json.append('"');
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '"' || c == '\\' || c < ' ') {
+                json.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
+            } else {
+                json.append(c);
+            }
+        }
+        json.append('"');
+    }
+}

@@ -1,0 +1,310 @@
+package io.shareddb.proxy.mysql.local;
+
+import io.shareddb.cluster.role.RoleView;
+import io.shareddb.log.NodeId;
+import io.shareddb.protocol.packet.ColumnDefinition;
+import io.shareddb.protocol.packet.ErrPacket;
+import io.shareddb.protocol.packet.TextResult;
+import io.shareddb.protocol.packet.TextRow;
+import io.shareddb.proxy.config.ProxyMetrics;
+import io.shareddb.proxy.mysql.auth.ClientCapabilities;
+import io.shareddb.proxy.mysql.auth.ClientTls;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+import io.shareddb.proxy.mysql.client.OtherNodes;
+import io.shareddb.proxy.mysql.client.ProcessEntry;
+import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.Session;
+import io.shareddb.proxy.mysql.cluster.ClusterAccess;
+import io.shareddb.proxy.mysql.cluster.CommittedHistory;
+import io.shareddb.proxy.mysql.programs.ProgramState;
+import io.shareddb.proxy.mysql.sql.Consistency;
+import io.shareddb.proxy.mysql.sql.ProxyStatement;
+import io.shareddb.proxy.mysql.sql.SessionPin;
+import io.shareddb.proxy.mysql.state.SessionState;
+import io.shareddb.proxy.mysql.wire.ProxyErrors;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Executes what is about the proxy itself. Event loop only. */
+public final class ProxyStatements {
+
+    private static final String CONSISTENCY = "shareddb_consistency";
+    private static final String SEQ = "shareddb_seq";
+    private static final String MIN_SEQ = "shareddb_min_seq";
+    private static final String TRACK_SEQ = "shareddb_track_seq";
+    private static final String LAST_ENGINE = "shareddb_last_engine";
+    private static final String SESSIONS = "sessions";
+
+    private final Session session;
+
+    public ProxyStatements(Session session) {
+        this.session = session;
+    }
+
+    /**
+     * Executes {@code statement}. The reply completes on the event loop.
+     *
+     * @param text as it was sent, one character for each byte
+     * @return empty if the statement is unknown here, so that an engine has to answer it
+     */
+    public Optional<CompletionStage<Reply>> execute(ProxyStatement statement, String text) {
+        boolean peer = session.isPeer();
+        if (statement instanceof ProxyStatement.Barrier) {
+            return peer ? Optional.of(barrier()) : Optional.empty();
+        }
+        if (statement instanceof ProxyStatement.AdoptVariables adopt) {
+            return peer ? Optional.of(adoptVariables(adopt.seq())) : Optional.empty();
+        }
+        if (statement instanceof ProxyStatement.Sessions) {
+            return peer ? Optional.of(sessions()) : Optional.empty();
+        }
+        if (statement instanceof ProxyStatement.Writers) {
+            return peer ? Optional.of(writers()) : Optional.empty();
+        }
+        if (statement instanceof ProxyStatement.ShowProcessList asked) {
+            return peer ? Optional.empty() : Optional.of(showProcessList(text, asked.full()));
+        }
+        if (statement instanceof ProxyStatement.ThreadsConnected) {
+            return Optional.of(threadsConnected());
+        }
+        return executeNow(statement).map(CompletableFuture::completedFuture);
+    }
+
+    private Optional<Reply> executeNow(ProxyStatement statement) {
+        if (statement instanceof ProxyStatement.ShowStatus) {
+            return Optional.of(new Reply.Result(status()));
+        }
+        if (statement instanceof ProxyStatement.TlsStatus asked) {
+            Rows rows = new Rows();
+            rows.add(
+                    asked.cipher() ? "Ssl_cipher" : "Ssl_version",
+                    ClientTls.describe(session.channel(), asked.cipher()));
+            return Optional.of(new Reply.Result(rows.result()));
+        }
+        if (statement instanceof ProxyStatement.Select select) {
+            if (session.isPeer()
+                    && select.variable().equals(SEQ)
+                    && (session.state().stateLost() || session.state().transactionLost())) {
+                return failure(ProxyErrors.notLeading()); // the status flags would hide that loss
+            }
+            return value(select.variable()).map(found -> new Reply.Result(TextResult.of(select.column(), found)));
+        }
+        return statement instanceof ProxyStatement.Assign assign ? assign(assign) : Optional.empty();
+    }
+
+    private static Optional<Reply> failure(ErrPacket error) {
+        return Optional.of(new Reply.Failure(error));
+    }
+
+    private static Reply seqResult(long seq) {
+        return new Reply.Result(TextResult.of("seq", Long.toString(seq)));
+    }
+
+    private Optional<String> value(String variable) {
+        return switch (variable) {
+            case CONSISTENCY -> Optional.of(consistency().text());
+            case SEQ -> Optional.of(Long.toString(seq()));
+            case MIN_SEQ -> Optional.of(Long.toString(session.state().minSeq()));
+            case TRACK_SEQ -> Optional.of(session.state().tracked().seq() ? "1" : "0");
+            case LAST_ENGINE -> Optional.of(lastEngine());
+            case ProgramState.CHANGED ->
+                Optional.of(Boolean.toString(session.state().programs().isHeld()));
+            default -> Optional.empty();
+        };
+    }
+
+    /** Where the statement before this one was executed. */
+    private String lastEngine() {
+        boolean elsewhere = session.state().lastLink() == ConnectionRole.WRITER
+                && !session.context().cluster().role().writable();
+        return elsewhere ? "leader" : "local";
+    }
+
+    private Consistency consistency() {
+        return session.state().consistency().orElse(session.context().config().consistency());
+    }
+
+    /** At least what the session has written and seen. */
+    private long seq() {
+        return Math.max(
+                session.state().minSeq(), session.context().cluster().history().committedSeq());
+    }
+
+    private Optional<Reply> assign(ProxyStatement.Assign assign) {
+        switch (assign.variable()) {
+            case CONSISTENCY -> {
+                Optional<Consistency> wanted = Consistency.of(assign.value());
+                if (wanted.isEmpty() && !assign.value().equalsIgnoreCase("DEFAULT")) {
+                    return failure(
+                            ProxyErrors.wrongValue(CONSISTENCY, assign.value(), "eventual, session, node or strong"));
+                }
+                session.state().consistency(wanted.orElse(null));
+            }
+            case MIN_SEQ -> {
+                long seq;
+                try {
+                    seq = Long.parseLong(assign.value());
+                } catch (NumberFormatException e) {
+                    return failure(ProxyErrors.wrongValue(MIN_SEQ, assign.value(), "a number from @@shareddb_seq"));
+                }
+                session.state().seen(seq);
+            }
+            case TRACK_SEQ -> {
+                Optional<Boolean> wanted = onOrOff(assign.value());
+                if (wanted.isEmpty()) {
+                    return failure(ProxyErrors.wrongValue(TRACK_SEQ, assign.value(), "ON or OFF"));
+                }
+                session.state().tracked().seq(wanted.get());
+            }
+            case SEQ, LAST_ENGINE -> {
+                return failure(ProxyErrors.readOnlyVariable(assign.variable()));
+            }
+            default -> {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(Reply.OK);
+    }
+
+    private static Optional<Boolean> onOrOff(String value) {
+        return switch (value.toUpperCase(Locale.ROOT)) {
+            case "1", "ON", "TRUE" -> Optional.of(true);
+            case "0", "OFF", "FALSE", "DEFAULT" -> Optional.of(false);
+            default -> Optional.empty();
+        };
+    }
+
+    private CompletionStage<Reply> barrier() {
+        return session.context()
+                .cluster()
+                .history()
+                .readBarrier()
+                .handleAsync(
+                        (seq, failure) ->
+                                failure == null ? seqResult(seq) : new Reply.Failure(ProxyErrors.notLeading()),
+                        session.channel().eventLoop());
+    }
+
+    private CompletionStage<Reply> adoptVariables(long seq) {
+        ClusterAccess cluster = session.context().cluster();
+        return cluster.history()
+                .whenSeq(seq)
+                .toCompletableFuture()
+                .orTimeout(OtherNodes.PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(reached -> cluster.adoptVariables(OtherNodes.PEER_WAIT))
+                .toCompletableFuture()
+                .orTimeout(OtherNodes.PEER_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+                .handleAsync(
+                        (done, failure) -> seqResult(seq), session.channel().eventLoop());
+    }
+
+    /** The clients of all nodes. */
+    private CompletionStage<Reply> threadsConnected() {
+        return OtherNodes.ask(session, "SHOW SHAREDDB STATUS", OtherNodes.PEER_WAIT)
+                .thenApply(status -> {
+                    long elsewhere = status.stream()
+                            .filter(row -> SESSIONS.equals(row.text(0)))
+                            .mapToLong(row -> Long.parseLong(String.valueOf(row.text(1))))
+                            .sum();
+                    Rows rows = new Rows();
+                    rows.add(
+                            "Threads_connected",
+                            elsewhere + session.context().sessions().clients());
+                    return new Reply.Result(rows.result());
+                });
+    }
+
+    private CompletionStage<Reply> writers() {
+        List<ColumnDefinition> columns = Collections.nCopies(LockOwners.COLUMNS, ColumnDefinition.text("id"));
+        return LockOwners.here(session.context().sessions())
+                .thenApplyAsync(
+                        rows -> new Reply.Result(new TextResult(columns, rows)),
+                        session.channel().eventLoop());
+    }
+
+    private CompletionStage<Reply> sessions() {
+        List<ColumnDefinition> columns = Collections.nCopies(ProcessEntry.COLUMNS, ColumnDefinition.text("session"));
+        return new ProcessList(session, "")
+                .here()
+                .thenApplyAsync(
+                        entries -> new Reply.Result(new TextResult(
+                                columns,
+                                entries.stream().map(ProcessEntry::toRow).toList())),
+                        session.channel().eventLoop());
+    }
+
+    /** Lists the sessions of the cluster for the statement {@code text}. */
+    public CompletionStage<Reply> showProcessList(String text, boolean full) {
+        boolean mariaDb = session.context().engine().isMariaDb();
+        return new ProcessList(session, text)
+                .all()
+                .thenApply(entries -> new Reply.Result(ProcessList.result(entries, full, mariaDb)));
+    }
+
+    private TextResult status() {
+        ProxyContext context = session.context();
+        SessionState state = session.state();
+        RoleView view = context.cluster().role();
+        CommittedHistory history = context.cluster().history();
+        Rows rows = new Rows();
+        rows.add("node_state", view.state().toString());
+        rows.add("leader", view.leader().map(NodeId::toString).orElse(""));
+        rows.add("epoch", view.epoch());
+        rows.add("committed_seq", history.committedSeq());
+        rows.add("applied_seq", history.appliedSeq());
+        rows.add("session_consistency", consistency().text());
+        rows.add("session_min_seq", state.minSeq());
+        rows.add("session_tied_by", String.join(",", state.ties()));
+        rows.add("session_prepared_statements", state.prepared().count());
+        rows.add("session_tls", ClientTls.describe(session.channel(), false));
+        rows.add("session_compression", ClientCapabilities.compressionName(session.capabilities()));
+        ProxyMetrics.Counters counters = context.metrics().counters();
+        rows.add(SESSIONS, context.sessions().clients());
+        rows.add("denied_logins", counters.deniedLogins());
+        rows.add("refused_connections", counters.refused());
+        rows.add("unauthenticated", context.sessions().unauthenticated());
+        rows.add("idle_cut", counters.idleCuts());
+        rows.add("slow_readers_cut", counters.slowReaders());
+        rows.add("engine_connections_given_back", counters.rests());
+        rows.add("engine_connections_reused", counters.reused());
+        rows.add("local_statements", counters.localStatements());
+        rows.add("leader_statements", counters.leaderStatements());
+        rows.add("rerouted_statements", counters.rerouted());
+        rows.add("retried_statements", counters.retried());
+        rows.add("read_waits", counters.ownWriteWaits());
+        rows.add("read_wait_timeouts", counters.ownWriteTimeouts());
+        rows.add("rollbacks_reported", counters.rollbacks());
+        rows.add("unknown_outcomes", counters.unknownOutcomes());
+        rows.add("resolved_commits", counters.resolvedCommits());
+        rows.add("leader_timeouts", counters.leaderTimeouts());
+        for (Map.Entry<SessionPin.Reason, Long> tie : context.metrics().ties().entrySet()) {
+            rows.add("tied_by_" + tie.getKey().label(), tie.getValue());
+        }
+        return rows.result();
+    }
+
+    /** Names and values. */
+    private static final class Rows {
+        private final List<TextRow> rows = new ArrayList<>();
+
+        void add(String name, long value) {
+            add(name, Long.toString(value));
+        }
+
+        void add(String name, String value) {
+            rows.add(TextRow.of(name, value));
+        }
+
+        TextResult result() {
+            return new TextResult(
+                    List.of(ColumnDefinition.text("Variable_name"), ColumnDefinition.text("Value")), rows);
+        }
+    }
+}
