@@ -26,6 +26,7 @@ import io.shareddb.proxy.mysql.state.SessionState;
 import io.shareddb.proxy.mysql.wire.ProxyErrors;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +49,24 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
      * learn of the new leader before the former one has answered that it did not execute the write.
      */
     private static final Duration FORMER_LEADER_GRACE = Duration.ofSeconds(1);
+
+    /** Work that a backend may have to do before it gets a command. */
+    private interface Step {
+        /** Begins the work and returns true, or returns false at once if there is none. */
+        boolean begin(Dispatcher dispatcher, Execution execution, Backend backend);
+    }
+
+    /** The steps on a connection to the leader's proxy, which takes the remaining ones itself. */
+    private static final List<Step> PEER_STEPS =
+            List.of(Dispatcher::synchronizes, Dispatcher::asks, Dispatcher::carriesFoundRows);
+
+    /** The steps on a connection to this node's engine. */
+    private static final List<Step> ENGINE_STEPS = List.of(
+            Dispatcher::synchronizes,
+            Dispatcher::asks,
+            Dispatcher::carriesFoundRows,
+            Dispatcher::awaitsPrograms,
+            Dispatcher::preparesToken);
 
     private final Session session;
     private final ActiveCommand active;
@@ -144,11 +163,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
             stepping = true;
             preparing = execution;
             execution.prepare(Execution.Phase.SYNCING);
-            if (!preparation.begin(backend, request, session.state())
-                    && !asks(execution, backend)
-                    && !carriesFoundRows(execution, backend)
-                    && !awaitsPrograms(request, backend)
-                    && !tokens.prepare(request, backend, this::stepped)) {
+            if (!beginStep(execution, backend)) {
                 stepping = false;
                 preparing = null;
                 execution.stopTimer();
@@ -172,6 +187,25 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
             return null;
         }
         return backend;
+    }
+
+    /** Begins the first step that has work to do. Returns false if the command can be sent. */
+    private boolean beginStep(Execution execution, Backend backend) {
+        List<Step> steps = backend.route().local() ? ENGINE_STEPS : PEER_STEPS;
+        for (int i = 0; i < steps.size(); i++) { // an iterator would be allocated for each command
+            if (steps.get(i).begin(this, execution, backend)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean synchronizes(Execution execution, Backend backend) {
+        return preparation.begin(backend, execution.request(), session.state());
+    }
+
+    private boolean preparesToken(Execution execution, Backend backend) {
+        return tokens.prepare(execution.request(), backend, this::stepped);
     }
 
     /** Why the command must not be executed now. */
@@ -263,9 +297,10 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
     }
 
     /** Notes what stored programs may leave; true if they have to be read first. */
-    private boolean awaitsPrograms(Request request, Backend backend) {
+    private boolean awaitsPrograms(Execution execution, Backend backend) {
+        Request request = execution.request();
         Optional<StoredPrograms> programs = context.cluster().programs();
-        if (programs.isEmpty() || !backend.route().local() || backend.route().link() != ConnectionRole.WRITER) {
+        if (programs.isEmpty() || backend.route().link() != ConnectionRole.WRITER) {
             return false;
         }
         SessionState state = session.state();
