@@ -158,7 +158,7 @@ public final class Session {
 
     /** The client may know of the transaction {@code seq}, so reads on this node have to see it. */
     public void seen(long seq) {
-        state.seen(seq);
+        state.position().seen(seq);
         context.progress().seen(seq);
     }
 

@@ -42,18 +42,19 @@ final class ConnectionLossHandler {
             return true;
         }
         SessionState state = session.state();
-        if (state.stateLost() || (state.sequenceValuesLost() && InsertIdUse.namesSequenceValue(request))) {
+        if (state.lost().stateLost()
+                || (state.lost().sequenceValuesLost() && InsertIdUse.namesSequenceValue(request))) {
             session.client().refuseAndClose(ProxyErrors.stateLost());
             return true;
         }
-        if (state.insertIdLost() && InsertIdUse.isLikely(request)) {
+        if (state.lost().insertIdLost() && InsertIdUse.isLikely(request)) {
             session.client().refuseAndClose(ProxyErrors.insertIdLost());
             return true;
         }
-        if (!state.transactionLost() || request.command() < 0) {
+        if (!state.lost().transactionLost() || request.command() < 0) {
             return false;
         }
-        state.transactionLossReported();
+        state.lost().transactionLossReported();
         if (request.statement().kind() == Kind.ROLLBACK) {
             return false;
         }
@@ -107,7 +108,7 @@ final class ConnectionLossHandler {
         refused.backend().close();
         if (refused.request().large()) { // most of it is gone
             metrics.rollbacks.increment();
-            session.state().transactionLossReported();
+            session.state().lost().transactionLossReported();
             active.fail(ProxyErrors.rolledBack());
             return false;
         }
@@ -182,7 +183,7 @@ final class ConnectionLossHandler {
                 }
             }
             case ROLLED_BACK -> {
-                session.state().transactionLossReported();
+                session.state().lost().transactionLossReported();
                 metrics.rollbacks.increment();
                 if (takesError) {
                     session.client().write(ProxyErrors.rolledBack(), number);

@@ -96,7 +96,8 @@ final class DefinitionRewriter {
     }
 
     private static boolean isTemporaryTable(SessionState state, String marked) {
-        return state.isTemporaryTable(state.charset().hideTrailingBytes(ClientCharset.unmarkTrailingBytes(marked)));
+        return state.pins()
+                .isTemporaryTable(state.charset().hideTrailingBytes(ClientCharset.unmarkTrailingBytes(marked)));
     }
 
     private static boolean mayDefine(Request request) {
@@ -114,7 +115,7 @@ final class DefinitionRewriter {
     }
 
     private void send(Request request, SessionState state, String sql, Rewriting rewriting) {
-        Optional<Refusal> refusal = rewriting.takesLocks() && state.isTiedBy(SessionPin.Reason.TABLE_LOCK)
+        Optional<Refusal> refusal = rewriting.takesLocks() && state.pins().isTiedBy(SessionPin.Reason.TABLE_LOCK)
                 ? Optional.of(LOCKED)
                 : rewriting.refusal();
         if (refusal.isPresent()) {

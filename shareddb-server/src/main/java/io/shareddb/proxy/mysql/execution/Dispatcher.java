@@ -441,7 +441,7 @@ final class Dispatcher implements LinkOpener.Listener, Execution.Listener {
     public void opened(Backend backend) {
         full = null;
         if (backend.route().link() == ConnectionRole.READER) {
-            session.state().readerOpened();
+            session.state().position().readerOpened();
         }
         stepped();
     }

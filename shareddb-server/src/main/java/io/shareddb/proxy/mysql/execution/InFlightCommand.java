@@ -236,7 +236,7 @@ public final class InFlightCommand implements ResponseStream.Sink {
                 session.state().journal().database(schema.name());
             } else if (change instanceof SessionChange.TransactionCharacteristics next
                     && next.sql().isEmpty()) {
-                session.state().nextTransactionIsAsAny();
+                session.state().pins().nextTransactionIsAsAny();
             }
         }
         if (seq > 0) {
@@ -279,9 +279,9 @@ public final class InFlightCommand implements ResponseStream.Sink {
         }
         String gtid = Objects.requireNonNull(committed);
         commits = true;
-        session.state().committed(gtid);
+        session.state().position().committed(gtid);
         if (seq > 0) {
-            session.state().committedIn(seq);
+            session.state().position().committedIn(seq);
         }
         if (check == CommitPolicy.Check.DONE_BY_LEADER) {
             return true;
@@ -509,9 +509,9 @@ public final class InFlightCommand implements ResponseStream.Sink {
         if (untouched
                 && error.number() == ProxyErrors.SYNTAX
                 && !request.statement().callsRoutine()) {
-            session.state().unmark();
+            session.state().pins().unmark();
         } else if (untouched && !request.statement().callsRoutine()) {
-            session.state().unmarkTables();
+            session.state().pins().unmarkTables();
         }
 
         return true;

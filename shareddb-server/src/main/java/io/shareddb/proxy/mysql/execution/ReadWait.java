@@ -61,10 +61,10 @@ final class ReadWait {
     private long wantedSeq(Request request, SessionState state) {
         return switch (consistency(request, state)) {
             case EVENTUAL -> request.minSeq();
-            case SESSION, STRONG -> Math.max(state.minSeq(), request.minSeq());
+            case SESSION, STRONG -> Math.max(state.position().minSeq(), request.minSeq());
             case NODE -> {
                 request.sees(context.progress().seenSeq());
-                yield Math.max(state.minSeq(), request.minSeq());
+                yield Math.max(state.position().minSeq(), request.minSeq());
             }
         };
     }
@@ -80,7 +80,7 @@ final class ReadWait {
     private Consistency consistency(Request request, SessionState state) {
         return request.hint()
                 .consistency()
-                .or(state::consistency)
+                .or(state.position()::consistency)
                 .orElse(context.config().consistency());
     }
 
@@ -137,19 +137,19 @@ final class ReadWait {
                 .orElseThrow(() -> new IllegalStateException("a connection to an engine that never was"));
         SessionDialect dialect = engine.family().sessions();
         Duration limit = context.config().times().ownWriteWait();
-        String gtid = state.awaitedGtid();
+        String gtid = state.position().awaitedGtid();
         if (gtid != null && !eventual) {
             String sql = dialect.awaitApplied(engine.family().gtid(gtid), limit);
             awaitEngine(reader, request, sql, outcome -> {
                 if (outcome == ReadProgress.Outcome.APPLIED) {
-                    state.applied(gtid);
+                    state.position().applied(gtid);
                 }
             });
             return true;
         }
         long seq = wantedSeq(request, state);
         ReadProgress progress = context.progress();
-        if (seq <= state.appliedSeq() || progress.isApplied(seq)) {
+        if (seq <= state.position().appliedSeq() || progress.isApplied(seq)) {
             return false;
         }
         if (progress.isFarBehind()) {
@@ -171,7 +171,7 @@ final class ReadWait {
         ReadProgress.Wait wait = progress.begin(committed);
         awaitEngine(reader, request, dialect.awaitApplied(history.position(), limit), outcome -> {
             if (outcome == ReadProgress.Outcome.APPLIED) {
-                state.appliedSeq(committed);
+                state.position().appliedSeq(committed);
             }
             wait.end(outcome);
         });

@@ -180,7 +180,7 @@ final class SessionSync {
                         "closing a session, because its variable {} cannot be restored: {}",
                         entry.names(),
                         error.message());
-                state.settingLost();
+                state.lost().settingLost();
             }
             done.run();
         });

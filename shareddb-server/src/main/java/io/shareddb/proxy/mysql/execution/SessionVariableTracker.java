@@ -77,9 +77,9 @@ final class SessionVariableTracker {
         }
         staysUpToDate(upToDate);
         if (!done.failed()) {
-            state.clear(statement);
+            state.pins().clear(statement);
         }
-        locks.addAll(state.locksAfter(statement));
+        locks.addAll(state.pins().locksAfter(statement));
         if (done.interrupted()) {
             cleanup.addAll(request.cleanup());
         }
@@ -196,7 +196,7 @@ final class SessionVariableTracker {
         }
         boolean byTrigger = statement.changesRows() && !reported.explained();
         if (reported.stateChanged() && !statement.hasOwnSettings() && (statement.callsRoutine() || byTrigger)) {
-            state.changedByRoutine(session.context().metrics());
+            state.pins().changedByRoutine(session.context().metrics());
         }
     }
 
@@ -220,7 +220,7 @@ final class SessionVariableTracker {
     }
 
     private void cannotRepeat() {
-        state.cannotRepeatSetting(session.context().metrics());
+        state.pins().cannotRepeatSetting(session.context().metrics());
     }
 
     private void note(String variable, Optional<String> value, boolean number) {
@@ -282,7 +282,7 @@ final class SessionVariableTracker {
         InternalQuery.run(backend, "SELECT IS_USED_LOCK('" + name + "') <=> CONNECTION_ID()")
                 .thenAccept(answer -> {
                     if (answer.value().filter("0"::equals).isPresent()) {
-                        state.lockIsFree(name);
+                        state.pins().lockIsFree(name);
                     }
                     next();
                 });
@@ -291,7 +291,7 @@ final class SessionVariableTracker {
     /** What was set went with the connection before anybody could ask. */
     private void lost() {
         unknown.clear();
-        state.settingLost();
+        state.lost().settingLost();
     }
 
     /** What the engine has to report for the proxy itself. */

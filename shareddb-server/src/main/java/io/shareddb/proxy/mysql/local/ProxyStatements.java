@@ -91,7 +91,8 @@ public final class ProxyStatements {
         if (statement instanceof ProxyStatement.Select select) {
             if (session.isPeer()
                     && select.variable().equals(SEQ)
-                    && (session.state().stateLost() || session.state().transactionLost())) {
+                    && (session.state().lost().stateLost()
+                            || session.state().lost().transactionLost())) {
                 return failure(ProxyErrors.notLeading()); // the status flags would hide that loss
             }
             return value(select.variable()).map(found -> new Reply.Result(TextResult.of(select.column(), found)));
@@ -111,7 +112,7 @@ public final class ProxyStatements {
         return switch (variable) {
             case CONSISTENCY -> Optional.of(consistency().text());
             case SEQ -> Optional.of(Long.toString(seq()));
-            case MIN_SEQ -> Optional.of(Long.toString(session.state().minSeq()));
+            case MIN_SEQ -> Optional.of(Long.toString(session.state().position().minSeq()));
             case TRACK_SEQ -> Optional.of(session.state().tracked().seq() ? "1" : "0");
             case LAST_ENGINE -> Optional.of(lastEngine());
             case ProgramState.CHANGED ->
@@ -128,13 +129,17 @@ public final class ProxyStatements {
     }
 
     private Consistency consistency() {
-        return session.state().consistency().orElse(session.context().config().consistency());
+        return session.state()
+                .position()
+                .consistency()
+                .orElse(session.context().config().consistency());
     }
 
     /** At least what the session has written and seen. */
     private long seq() {
         return Math.max(
-                session.state().minSeq(), session.context().cluster().history().committedSeq());
+                session.state().position().minSeq(),
+                session.context().cluster().history().committedSeq());
     }
 
     private Optional<Reply> assign(ProxyStatement.Assign assign) {
@@ -145,7 +150,7 @@ public final class ProxyStatements {
                     return failure(
                             ProxyErrors.wrongValue(CONSISTENCY, assign.value(), "eventual, session, node or strong"));
                 }
-                session.state().consistency(wanted.orElse(null));
+                session.state().position().consistency(wanted.orElse(null));
             }
             case MIN_SEQ -> {
                 long seq;
@@ -154,7 +159,7 @@ public final class ProxyStatements {
                 } catch (NumberFormatException e) {
                     return failure(ProxyErrors.wrongValue(MIN_SEQ, assign.value(), "a number from @@shareddb_seq"));
                 }
-                session.state().seen(seq);
+                session.state().position().seen(seq);
             }
             case TRACK_SEQ -> {
                 Optional<Boolean> wanted = onOrOff(assign.value());
@@ -260,7 +265,7 @@ public final class ProxyStatements {
         rows.add("committed_seq", history.committedSeq());
         rows.add("applied_seq", history.appliedSeq());
         rows.add("session_consistency", consistency().text());
-        rows.add("session_min_seq", state.minSeq());
+        rows.add("session_min_seq", state.position().minSeq());
         rows.add("session_tied_by", String.join(",", state.ties()));
         rows.add("session_prepared_statements", state.prepared().count());
         rows.add("session_tls", ClientTls.describe(session.channel(), false));

@@ -493,7 +493,7 @@ final class CommandParser {
                 session.state().charset(),
                 backslashEscapes(),
                 session.capabilities().has(Capability.MULTI_STATEMENTS)
-                        || session.state().isTiedBy(SessionPin.Reason.PROTOCOL_OPTION));
+                        || session.state().pins().isTiedBy(SessionPin.Reason.PROTOCOL_OPTION));
         return new Plan.ReceiveLong(
                 command, head.readableBytes() - beginning.get().length(), check);
     }

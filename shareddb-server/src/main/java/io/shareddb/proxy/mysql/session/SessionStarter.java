@@ -129,8 +129,10 @@ final class SessionStarter {
         state.begin(defaults);
         idleness.startOver(defaults);
         session.login().ifPresent(login -> state.charset(ClientCharset.ofCollation(login.collation())));
-        state.seen(Math.max(
-                context.cluster().history().committedSeq(), context.progress().seenSeq()));
+        state.position()
+                .seen(Math.max(
+                        context.cluster().history().committedSeq(),
+                        context.progress().seenSeq()));
         state.journal().database(database);
         if (session.isReadOnly()) {
             state.journal().add("TX ACCESS", "SET SESSION TRANSACTION READ ONLY", true); // others are so anyway

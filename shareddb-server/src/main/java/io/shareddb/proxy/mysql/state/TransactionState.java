@@ -1,0 +1,50 @@
+package io.shareddb.proxy.mysql.state;
+
+import io.shareddb.protocol.capability.ServerStatus;
+import io.shareddb.protocol.capability.StatusFlag;
+import io.shareddb.proxy.mysql.backend.ConnectionRole;
+
+/** The status flags that the engines last reported for a session. Event loop only. */
+final class TransactionState {
+    private ServerStatus writerStatus = ServerStatus.AUTOCOMMIT;
+    private ServerStatus lastStatus = ServerStatus.AUTOCOMMIT;
+    private long transactionNanos;
+
+    void answered(ConnectionRole link, ServerStatus status) {
+        lastStatus = status.ofSession();
+        if (link == ConnectionRole.WRITER) {
+            boolean begins = !inTransaction() && lastStatus.has(StatusFlag.IN_TRANSACTION);
+            writerStatus = lastStatus;
+            if (begins) {
+                transactionNanos = System.nanoTime();
+            }
+        }
+    }
+
+    /** When the transaction that is open began, as {@link System#nanoTime}. */
+    long transactionNanos() {
+        return transactionNanos;
+    }
+
+    ServerStatus lastStatus() {
+        return lastStatus;
+    }
+
+    /** A transaction is open at the leader. */
+    boolean inTransaction() {
+        return writerStatus.has(StatusFlag.IN_TRANSACTION);
+    }
+
+    void transactionEnded() {
+        writerStatus = writerStatus.without(StatusFlag.IN_TRANSACTION);
+        lastStatus = lastStatus.without(StatusFlag.IN_TRANSACTION);
+    }
+
+    boolean isAutocommit() {
+        return writerStatus.has(StatusFlag.AUTOCOMMIT);
+    }
+
+    void disableBackslashEscapes() {
+        lastStatus = lastStatus.with(StatusFlag.NO_BACKSLASH_ESCAPES);
+    }
+}
