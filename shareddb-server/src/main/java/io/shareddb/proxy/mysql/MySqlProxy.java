@@ -15,24 +15,24 @@ import io.shareddb.protocol.auth.AuthWorker;
 import io.shareddb.protocol.transport.EventLoops;
 import io.shareddb.proxy.config.ProxyConfig;
 import io.shareddb.proxy.config.ProxyMetrics;
+import io.shareddb.proxy.core.CrashSuspects;
+import io.shareddb.proxy.core.NodeMemory;
 import io.shareddb.proxy.mysql.auth.Accounts;
 import io.shareddb.proxy.mysql.auth.ApiLogin;
 import io.shareddb.proxy.mysql.auth.FailedLogins;
 import io.shareddb.proxy.mysql.auth.PeerCredentials;
 import io.shareddb.proxy.mysql.backend.BackendPool;
 import io.shareddb.proxy.mysql.backend.EngineConnector;
+import io.shareddb.proxy.mysql.client.BinlogReaders;
+import io.shareddb.proxy.mysql.client.IdleWatch;
+import io.shareddb.proxy.mysql.client.ProxyContext;
+import io.shareddb.proxy.mysql.client.ReadProgress;
+import io.shareddb.proxy.mysql.client.SessionHandle;
+import io.shareddb.proxy.mysql.client.SessionRegistry;
 import io.shareddb.proxy.mysql.cluster.ClusterAccess;
 import io.shareddb.proxy.mysql.cluster.CommitGate;
 import io.shareddb.proxy.mysql.cluster.EngineCache;
-import io.shareddb.proxy.mysql.session.BinlogReaders;
-import io.shareddb.proxy.mysql.session.CrashSuspects;
-import io.shareddb.proxy.mysql.session.IdleWatch;
-import io.shareddb.proxy.mysql.session.NodeMemory;
-import io.shareddb.proxy.mysql.session.ProxyContext;
-import io.shareddb.proxy.mysql.session.ProxySession;
-import io.shareddb.proxy.mysql.session.ReadProgress;
 import io.shareddb.proxy.mysql.session.SessionMonitor;
-import io.shareddb.proxy.mysql.session.SessionRegistry;
 import io.shareddb.proxy.mysql.session.WorkCount;
 import io.shareddb.proxy.mysql.sql.StatementShapes;
 import io.shareddb.proxy.stats.StatementStatistics;
@@ -216,10 +216,8 @@ public final class MySqlProxy implements AutoCloseable {
         if (!view.readable()) {
             context.progress().engineLost();
         }
-        for (ProxySession session : context.sessions().all()) {
-            session.channel()
-                    .eventLoop()
-                    .execute(() -> session.roleChanged(context.cluster().role()));
+        for (SessionHandle session : context.sessions().all()) {
+            session.eventLoop().execute(session::roleChanged);
         }
     }
 
@@ -302,8 +300,8 @@ public final class MySqlProxy implements AutoCloseable {
     public void close() {
         registration.close();
         stopListening().ifPresent(open -> open.close().awaitUninterruptibly());
-        for (ProxySession session : context.sessions().all()) {
-            session.channel().eventLoop().execute(session::shutDown);
+        for (SessionHandle session : context.sessions().all()) {
+            session.eventLoop().execute(session::shutDown);
         }
         awaitSessions();
         loops.shutdownGracefully(50, Duration.ofSeconds(5).toMillis(), TimeUnit.MILLISECONDS)
