@@ -2,18 +2,12 @@ package io.shareddb.engine.mysql.flavor;
 
 import io.shareddb.engine.Engine;
 import io.shareddb.engine.EngineFamily;
-import io.shareddb.engine.mysql.history.TransactionSummary;
-import io.shareddb.log.archive.TransactionRecord;
 
 /**
  * One kind of database engine. Stateless and thread-safe. All that differs between MariaDB and MySQL is behind this
  * interface and the ones it hands out; nothing outside the family's package knows which engine it talks to.
  */
 public interface MySqlFlavor extends EngineFamily {
-    @Override
-    default String describe(TransactionRecord transaction) {
-        return TransactionSummary.of(transaction);
-    }
 
     /** How the leader's operator reads this engine's transactions. */
     CaptureDialect capture();

@@ -14,7 +14,9 @@ import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import io.shareddb.engine.mysql.flavor.mariadb.ddl.MariaDbDefinitionDialect;
+import io.shareddb.engine.mysql.history.TransactionSummary;
 import io.shareddb.engine.mysql.sql.RuleBasedStatementPolicy;
+import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.Gtid;
 
@@ -102,5 +104,10 @@ public final class MariaDbFamily implements MySqlFlavor {
     @Override
     public Engine administer(EngineAccess access) {
         return new MariaDbEngine(access);
+    }
+
+    @Override
+    public String describe(TransactionRecord transaction) {
+        return TransactionSummary.of(transaction);
     }
 }

@@ -13,7 +13,9 @@ import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import io.shareddb.engine.mysql.flavor.RelayDialect;
 import io.shareddb.engine.mysql.flavor.SessionDialect;
 import io.shareddb.engine.mysql.flavor.StatementPolicy;
+import io.shareddb.engine.mysql.history.TransactionSummary;
 import io.shareddb.engine.mysql.sql.RuleBasedStatementPolicy;
+import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.Gtid;
 
@@ -97,5 +99,10 @@ public final class MySqlFamily implements MySqlFlavor {
     @Override
     public Engine administer(EngineAccess access) {
         return new MySqlEngine(access);
+    }
+
+    @Override
+    public String describe(TransactionRecord transaction) {
+        return TransactionSummary.of(transaction);
     }
 }
