@@ -23,8 +23,8 @@ ARG PREBUILT=false
 RUN [ "$PREBUILT" = true ] || { apt-get update && apt-get install -y --no-install-recommends maven; }
 WORKDIR /source
 COPY . .
-RUN [ "$PREBUILT" = true ] || { rm -rf shareddb-server/target \
-    && mvn -q -B -Pimage -pl shareddb-server -am package -Dmaven.test.skip=true; }
+RUN [ "$PREBUILT" = true ] || { rm -rf shareddb-server/shareddb-launcher/target \
+    && mvn -q -B -Pimage -pl :shareddb-launcher -am package -Dmaven.test.skip=true; }
 COPY --from=system /var/lib/dpkg/status /system/status
 RUN docs/deploy/docker/build/assemble /opt/shareddb /system
 

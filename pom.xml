@@ -24,7 +24,6 @@
     <module>shareddb-api</module>
     <module>shareddb-ui</module>
     <module>shareddb-server</module>
-    <module>shareddb-server/shareddb-junit</module>
   </modules>
 
   <properties>
@@ -125,7 +124,17 @@
       </dependency>
       <dependency>
         <groupId>io.shareddb</groupId>
-        <artifactId>shareddb-replication</artifactId>
+        <artifactId>shareddb-log</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-engine-mysql</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -145,7 +154,17 @@
       </dependency>
       <dependency>
         <groupId>io.shareddb</groupId>
-        <artifactId>shareddb-server</artifactId>
+        <artifactId>shareddb-proxy</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-launcher</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -160,7 +179,13 @@
       </dependency>
       <dependency>
         <groupId>io.shareddb</groupId>
-        <artifactId>shareddb-replication</artifactId>
+        <artifactId>shareddb-log</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.shareddb</groupId>
+        <artifactId>shareddb-engine-mysql</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>
@@ -654,7 +679,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the jars of sources and Javadoc. In shareddb-server, it also builds the distribution. -->
+      <!-- Adds the jars of sources and Javadoc. In shareddb-launcher, it also builds the distribution. -->
       <id>release</id>
       <build>
         <plugins>

@@ -8,11 +8,11 @@ seconds=${1:-10}
 bytes=${2:-1024}
 mode=${3:-tls}
 first_port=${LOG_BENCH_PORT:-21150}
-work=${LOG_BENCH_DIR:-shareddb-replication/target/bench-log}
+work=${LOG_BENCH_DIR:-shareddb-replication/shareddb-log/target/bench-log}
 
-mvn -B -q -pl shareddb-replication -am test-compile dependency:build-classpath \
+mvn -B -q -pl :shareddb-log -am test-compile dependency:build-classpath \
     -Dmdep.outputFile=target/test.classpath -Dmdep.includeScope=test
-classpath="shareddb-replication/target/test-classes:shareddb-replication/target/classes:$(cat shareddb-replication/target/test.classpath)"
+classpath="shareddb-replication/shareddb-log/target/test-classes:shareddb-replication/shareddb-log/target/classes:$(cat shareddb-replication/shareddb-log/target/test.classpath)"
 
 rm -rf "$work" 2>/dev/null || true
 mkdir -p "$work"

@@ -23,6 +23,10 @@
       <artifactId>shareddb-cluster</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.shareddb</groupId>
+      <artifactId>shareddb-engine-mysql</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.undertow</groupId>
       <artifactId>undertow-core</artifactId>
     </dependency>

@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.shareddb</groupId>
-      <artifactId>shareddb-replication</artifactId>
+      <artifactId>shareddb-engine</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -44,7 +44,7 @@
         </dependency>
         <dependency>
           <groupId>io.shareddb</groupId>
-          <artifactId>shareddb-replication</artifactId>
+          <artifactId>shareddb-log</artifactId>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>

@@ -33,13 +33,19 @@
     </dependency>
     <dependency>
       <groupId>io.shareddb</groupId>
-      <artifactId>shareddb-replication</artifactId>
+      <artifactId>shareddb-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.shareddb</groupId>
+      <artifactId>shareddb-log</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
+      <groupId>io.shareddb</groupId>
+      <artifactId>shareddb-engine-mysql</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -102,7 +108,7 @@
         <configuration>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <systemPropertyVariables>
-            <shareddb.launcher>${project.basedir}/../target/shareddb-server.jar</shareddb.launcher>
+            <shareddb.launcher>${project.basedir}/../shareddb-launcher/target/shareddb-server.jar</shareddb.launcher>
             <shareddb.test.checkLogs>true</shareddb.test.checkLogs>
             <junit.jupiter.testclass.order.default>io.shareddb.junit.SharedClusterOrderer</junit.jupiter.testclass.order.default>
           </systemPropertyVariables>

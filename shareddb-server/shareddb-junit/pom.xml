@@ -21,7 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>io.shareddb</groupId>
-      <artifactId>shareddb-server</artifactId>
+      <artifactId>shareddb-node</artifactId>
     </dependency>
     <dependency>
       <!-- The engine of nodes that name no other one. -->

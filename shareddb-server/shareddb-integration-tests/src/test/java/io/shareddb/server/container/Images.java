@@ -38,7 +38,8 @@ final class Images {
             sharedDb = System.getProperty("shareddb.test.image");
         }
         if (sharedDb == null) {
-            boolean prebuilt = Files.exists(Shell.REPOSITORY.resolve("shareddb-server/target/bom.json"));
+            boolean prebuilt =
+                    Files.exists(Shell.REPOSITORY.resolve("shareddb-server/shareddb-launcher/target/bom.json"));
             Shell.ROOT.run("docker build --build-arg PREBUILT=" + prebuilt + " -t shareddb:test .");
             sharedDb = "shareddb:test";
         }

@@ -1,0 +1,218 @@
+package io.shareddb.engine.mysql.flavor.mysql;
+
+import io.shareddb.engine.DivergedException;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.EngineState;
+import io.shareddb.engine.RelayAddress;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.ApplierLock;
+import io.shareddb.engine.mysql.admin.GlobalVariables;
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.engine.mysql.admin.SqlEngine;
+import io.shareddb.engine.mysql.client.BulkConnection;
+import io.shareddb.engine.mysql.copy.LoadMarker;
+import io.shareddb.engine.mysql.copy.RowReaders;
+import io.shareddb.engine.mysql.copy.SqlSnapshotLoader;
+import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.snapshot.SnapshotLoader;
+import io.shareddb.engine.snapshot.SnapshotSource;
+import io.shareddb.log.position.EnginePosition;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * MySQL's side of a role change. Nothing here enters the engine's binlog. Semi-sync is on while the engine leads only:
+ * appliers wait for acknowledgements, too. So a follower is guarded by {@code super_read_only} instead, which nobody
+ * gets past.
+ */
+final class MySqlEngine extends SqlEngine {
+    private static final Terms TERMS = new Terms(
+            "MySQL",
+            "REPLICA",
+            "replica_parallel_workers",
+            1,
+            "log_replica_updates",
+            "binlog_group_commit_sync_no_delay_count",
+            "binlog_group_commit_sync_delay",
+            true);
+
+    private static final int ERROR_LOCK_WAIT = 1205;
+    private static final int CLOSE_SECONDS = 20;
+
+    MySqlEngine(EngineAccess access) {
+        super(access, TERMS, new MySqlSessionDialect(), RefusedStatements.TABLE);
+    }
+
+    /** What it wrote itself is part of what it holds: nothing is told besides. */
+    @Override
+    public EngineState state() {
+        try (AdminSession session = session()) {
+            boolean held = ApplierLock.isTaken(session); // asked first: it is given back when the applier runs again
+            Optional<Map<String, @Nullable String>> replica = replication(session);
+            return new EngineState(
+                    MySqlPosition.executed(session),
+                    Optional.empty(),
+                    replica.filter(status -> held || follows(status)).isPresent(),
+                    replica.flatMap(SqlEngine::followError),
+                    session.value("SELECT @@GLOBAL.super_read_only").equals("1"));
+        }
+    }
+
+    @Override
+    public void prepare() {
+        try (AdminSession session = session()) {
+            EngineRequirements.check(session);
+            stop(session);
+            EngineRequirements.apply(session);
+            variables().leadsNoMore();
+            if (!GlobalVariables.hasTable(session)) {
+                session.execute("SET GLOBAL super_read_only=0");
+                GlobalVariables.createTable(session);
+            }
+            close(session);
+            LoadMarker.check(session);
+        }
+    }
+
+    /**
+     * For good, so that the engine is closed when it comes back from a crash. Nothing waits for an acknowledgement, or
+     * this would fail; then semi-sync can go.
+     */
+    private static void close(AdminSession session) {
+        session.execute("SET GLOBAL event_scheduler=OFF");
+        session.execute("SET SESSION lock_wait_timeout=" + CLOSE_SECONDS);
+        try {
+            session.execute("SET PERSIST super_read_only=1");
+        } finally {
+            session.execute("SET SESSION lock_wait_timeout=DEFAULT");
+        }
+        session.execute("SET GLOBAL rpl_semi_sync_source_enabled=0");
+    }
+
+    @Override
+    public void follow(RelayAddress relay, EnginePosition from) {
+        try (AdminSession session = session()) {
+            LoadMarker.check(session);
+            stop(session);
+            close(session);
+            checkHoldsNoMore(session, (MySqlPosition) from);
+            appliers(session, false);
+            durable(session, false);
+            group(session, 0);
+            beLenient(session);
+            session.execute("CHANGE REPLICATION SOURCE TO SOURCE_HOST=" + Quoting.string(relay.host())
+                    + ", SOURCE_PORT=" + relay.port()
+                    + ", SOURCE_USER=" + Quoting.string(relay.account().user())
+                    + ", SOURCE_PASSWORD=" + Quoting.string(relay.account().password())
+                    + ", SOURCE_AUTO_POSITION=1, SOURCE_SSL=0, SOURCE_CONNECT_RETRY=1, SOURCE_RETRY_COUNT=0"
+                    + ", SOURCE_HEARTBEAT_PERIOD=2, GTID_ONLY=1, REQUIRE_ROW_FORMAT=1");
+            session.execute("START REPLICA");
+        }
+    }
+
+    @Override
+    public void assumePosition(EnginePosition position) {
+        try (AdminSession session = session()) {
+            session.execute("SET GLOBAL gtid_purged=" + Quoting.string(position.text()));
+        }
+    }
+
+    /** Whoever calls has compared the engine with the log; this is the second alarm. MySQL itself has none. */
+    private static void checkHoldsNoMore(AdminSession session, MySqlPosition from) {
+        MySqlPosition errant = MySqlPosition.executed(session).minus(from);
+        if (!errant.set().isEmpty()) {
+            throw new DivergedException("the engine holds '" + errant.text() + "', which is not in '" + from.text()
+                    + "', the position to follow from");
+        }
+    }
+
+    /**
+     * The new file keeps what the engine wrote in other epochs out of the way, also of the appliers that read its
+     * numbering.
+     */
+    @Override
+    public void prepareToLead(long epoch) {
+        try (AdminSession session = leadersSession()) {
+            LoadMarker.check(session);
+            stop(session);
+            session.execute("FLUSH NO_WRITE_TO_BINLOG BINARY LOGS");
+            variables().lead(session);
+            durable(session, true);
+            session.execute("SET GLOBAL rpl_semi_sync_source_enabled=1");
+        }
+    }
+
+    @Override
+    protected void allowWrites(AdminSession session) {
+        lockReadOnly(session);
+        try {
+            session.execute("SET GLOBAL super_read_only=0");
+            session.execute("SET GLOBAL read_only=0");
+        } finally {
+            unlockReadOnly(session);
+        }
+    }
+
+    /** Excludes others that switch {@code super_read_only} off; waits for ten seconds at most. */
+    static void lockReadOnly(AdminSession session) {
+        session.execute("DO GET_LOCK('shareddb_read_only', 10)");
+    }
+
+    static void unlockReadOnly(AdminSession session) {
+        session.execute("DO RELEASE_LOCK('shareddb_read_only')");
+    }
+
+    /** The engine counts whole seconds, so this may take up to one more. */
+    @Override
+    public boolean closeForWrites(Duration timeout) {
+        try (AdminSession session = closingSession(timeout)) {
+            session.execute("SET GLOBAL event_scheduler=OFF");
+            session.execute("SET SESSION lock_wait_timeout="
+                    + Math.max(1, timeout.plusMillis(999).toSeconds()));
+            try {
+                session.executeRaw("SET GLOBAL super_read_only=1");
+                return true;
+            } catch (SQLException e) {
+                if (e.getErrorCode() == ERROR_LOCK_WAIT) {
+                    return false;
+                }
+                throw new EngineException("cannot make the engine read-only: " + e.getMessage(), e);
+            } finally {
+                session.execute("SET SESSION lock_wait_timeout=DEFAULT");
+            }
+        }
+    }
+
+    @Override
+    public SnapshotLoader snapshotLoader() {
+        return new SqlSnapshotLoader(access(), new MySqlLoadDialect());
+    }
+
+    @Override
+    public SnapshotSource snapshotSource() {
+        return new MySqlSnapshotSource(access());
+    }
+
+    @Override
+    public BulkConnection connectReader() throws IOException {
+        return RowReaders.connect(access(), MySqlSnapshotSource.READER_SETUP);
+    }
+
+    /**
+     * MySQL does not tell the position of a read. But a read sees all that was executed before it began, and nothing
+     * that the log had not committed by then. If these two are equal, that is its position.
+     */
+    @Override
+    public Optional<EnginePosition> beginRead(BulkConnection reader, Supplier<EnginePosition> committed)
+            throws IOException {
+        EnginePosition before = MySqlPosition.parse(String.valueOf(
+                reader.rows("SELECT @@GLOBAL.gtid_executed").get(0).get(0)));
+        reader.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
+        return Optional.of(committed.get()).filter(before::equals);
+    }
+}

@@ -1,0 +1,132 @@
+package io.shareddb.engine.mysql.scratch;
+
+import io.shareddb.engine.mysql.flavor.EngineAccess;
+import io.shareddb.engine.mysql.sql.SqlTokens;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Which statements of an uploaded dump are executed. The barrier is the account that loads the dump, which reaches the
+ * data alone. These rules keep a dump from naming a mightier definer, and pass over what a restore never changes.
+ * Stateless.
+ */
+final class DumpRules {
+    private static final String SYSTEM = "[`\"]?(?:mysql|sys|performance_schema|information_schema)(?:[`\"\\s]|$)";
+    private static final Pattern USE = pattern("USE\\b\\s*(" + SYSTEM + ")?");
+    private static final Pattern DATABASE =
+            pattern("(?:CREATE|DROP|ALTER) (?:DATABASE|SCHEMA) (?:IF (?:NOT )?EXISTS )?(" + SYSTEM + ")?");
+    private static final Pattern SERVER = pattern("(?:CREATE|ALTER|DROP|RENAME) (?:OR REPLACE )?(?:USER|ROLE|SERVER)\\b"
+            + "|(?:GRANT|REVOKE|FLUSH|INSTALL|UNINSTALL|CHANGE|RESET|PURGE|STOP|START SLAVE|START REPLICA)\\b"
+            + "|SET (?:@@)?(?:GLOBAL|PERSIST|PASSWORD|ROLE|DEFAULT ROLE|(?:SESSION[. ])?SQL_LOG_BIN)\\b");
+    private static final Pattern ROWS = pattern("(?:INSERT|REPLACE)\\s");
+
+    /** None of these runs dynamic SQL. Every engine executes a comment with so old a version. */
+    private static final Pattern STATIC =
+            pattern("(?:/\\*!50[01]\\d\\d )?(?:CREATE|ALTER|DROP|UPDATE|DELETE|TRUNCATE|RENAME|USE|LOCK|DO|SELECT)\\b"
+                    + "|SET +@" + "|/\\*!40000 (?:ALTER|DROP)\\b");
+
+    private static final Pattern DYNAMIC = pattern("(?<![a-z_])(?:PREPARE|EXECUTE|CALL|END)(?!\\w)");
+
+    /** The loader checks the text of each {@code PREPARE}, so these only concern statements that it has allowed. */
+    private static final Pattern OF_PREPARED = pattern("(?:EXECUTE|DEALLOCATE PREPARE) \\w+");
+
+    private static final Pattern PREPARE = pattern("PREPARE \\w+ FROM (@\\w+)");
+
+    /** Allows any text between the keywords, because {@link #plain} can leave comments and markers there. */
+    private static final Pattern CHARSET = pattern("SET .*(?:NAMES|CHARACTER.+SET|CHARSET)");
+
+    private static final Pattern VIEW = pattern(
+            "CREATE (?:OR REPLACE )?(?:ALGORITHM ?= ?\\w+ )?(?:DEFINER ?= ?\\S+ )?(?:SQL SECURITY \\w+ )?VIEW\\b");
+    private static final Pattern OPERATOR_AS_DEFINER =
+            Pattern.compile("DEFINER=([`\"])" + EngineAccess.OPERATOR + "\\1@\\1[^`\"]*\\1");
+
+    /** The head of a definition as the engine shows it. No definer of that object can follow. */
+    private static final Pattern SHOWN_HEAD =
+            Pattern.compile("CREATE (?:ALGORITHM=\\w+ )?(?:DEFINER=(?:CURRENT_USER|`[\\w.-]*`@`[\\w.%:-]*`) )?"
+                    + "(?:SQL SECURITY \\w+ )?(?:VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT|TABLE) ");
+
+    /** Statements that do not depend on the default database: transactions, settings, and qualified targets. */
+    private static final Pattern INDEPENDENT = pattern("(?:SET|BEGIN|START TRANSACTION|COMMIT|ROLLBACK|UNLOCK)\\b"
+            + "|(?:[\\w=@'`%-]+ ){1,8}?"
+            + "(?<= (?:TABLES?|INTO|FROM|EXISTS|VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT) |^UPDATE |^TRUNCATE )"
+            + "(?![`\"]?(?:mysql|sys|performance_schema|information_schema)[`\"]?\\.)(?:\\w+|`[^`]+`)\\.");
+
+    private DumpRules() {}
+
+    /** Returns the user variable of {@code PREPARE name FROM @variable}, as Percona Server's dumps have it. */
+    static Optional<String> preparedVariable(String sql) {
+        Matcher prepare = PREPARE.matcher(plain(sql));
+        return prepare.matches() ? Optional.of(prepare.group(1)) : Optional.empty();
+    }
+
+    static boolean mayChangeCharset(String head) {
+        return !addsRows(head) && CHARSET.matcher(plain(head)).lookingAt();
+    }
+
+    static boolean createsView(String head) {
+        return VIEW.matcher(plain(head)).lookingAt();
+    }
+
+    /** Removes the operator as the definer, which is the definer of everything that an API token creates. */
+    static String withoutOperatorAsDefiner(String sql) {
+        return OPERATOR_AS_DEFINER.matcher(sql).replaceFirst("DEFINER=CURRENT_USER");
+    }
+
+    private static Pattern pattern(String regex) {
+        return Pattern.compile(regex, Pattern.CASE_INSENSITIVE);
+    }
+
+    /** Whether it does nothing but add rows, so that the rest of it needs no look. */
+    static boolean addsRows(String head) {
+        return ROWS.matcher(head).lookingAt();
+    }
+
+    /** Whether the default database is one of the system after this statement. */
+    static boolean inSystem(String head, boolean before) {
+        Matcher use = USE.matcher(plain(head));
+        return use.lookingAt() ? use.group(1) != null : before;
+    }
+
+    /** Whether it is about accounts, settings or system tables. */
+    static boolean passesOver(String head, boolean inSystem) {
+        String plain = plain(head);
+        Matcher database = DATABASE.matcher(plain);
+        if (database.lookingAt()) {
+            return database.group(1) != null;
+        }
+        return SERVER.matcher(plain).lookingAt()
+                || (inSystem && !INDEPENDENT.matcher(plain).lookingAt());
+    }
+
+    /** Why a whole statement must not be executed. */
+    static Optional<String> refusal(String sql) {
+        Matcher head = SHOWN_HEAD.matcher(sql);
+        String mayNameDefiner = head.lookingAt() ? head.group() : sql;
+        if (mayNameDefiner.replace("\\", "").toLowerCase(Locale.ROOT).contains(EngineAccess.OPERATOR)) {
+            return Optional.of("a dump may not name the account " + EngineAccess.OPERATOR);
+        }
+        return !STATIC.matcher(sql).lookingAt()
+                        && !OF_PREPARED.matcher(plain(sql)).matches()
+                        && DYNAMIC.matcher(sql).find()
+                ? Optional.of(
+                        "a dump may not use CALL, blocks, EXECUTE IMMEDIATE, or PREPARE other than from a variable")
+                : Optional.empty();
+    }
+
+    /** Replaces the markers of executable comments with spaces, and collapses white space. */
+    private static String plain(String head) {
+        StringBuilder text = new StringBuilder(head.length());
+        int copied = 0;
+        SqlTokens tokens = new SqlTokens(head, true);
+        while (tokens.advanceWithComments() != SqlTokens.Kind.END) {
+            if (tokens.opensExecutableComment() || tokens.closesExecutableComment()) {
+                text.append(head, copied, tokens.begin()).append(' ');
+                copied = tokens.mark();
+            }
+        }
+        text.append(head, copied, head.length());
+        return text.toString().replaceAll("\\s+", " ").strip();
+    }
+}

@@ -1,0 +1,160 @@
+package io.shareddb.architecture;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleNameStartingWith;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.lang.ArchRule;
+import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** Checks the direction of dependencies, and confines each library to the packages that own it. */
+class DependencyDirectionTest {
+    private static final String PROTOCOL = "io.shareddb.protocol..";
+    private static final String LOG = "io.shareddb.log..";
+    private static final String ENGINE = "io.shareddb.engine..";
+    private static final String MYSQL = "io.shareddb.engine.mysql..";
+    private static final String CLUSTER = "io.shareddb.cluster..";
+    private static final String API = "io.shareddb.api..";
+    private static final String PROXY = "io.shareddb.proxy..";
+    private static final String NODE = "io.shareddb.node..";
+    private static final String LAUNCHER = "io.shareddb.launcher..";
+
+    @Test
+    void modulesDependInOneDirection() {
+        forbid(LOG, ENGINE, CLUSTER, API, PROXY, NODE, LAUNCHER);
+        forbid(ENGINE, CLUSTER, API, PROXY, NODE, LAUNCHER);
+        forbid(CLUSTER, API, PROXY, NODE, LAUNCHER);
+        forbid(API, PROXY, NODE, LAUNCHER);
+        forbid(PROXY, CLUSTER, API, NODE, LAUNCHER);
+        forbid(NODE, LAUNCHER);
+    }
+
+    @Test
+    void packagesFormNoCycles() {
+        check(slices().matching("io.shareddb.(**)").should().beFreeOfCycles());
+    }
+
+    @Test
+    void protocolNeedsOnlyNettyAndSlf4j() {
+        check(classes()
+                .that()
+                .resideInAPackage(PROTOCOL)
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(PROTOCOL, "java..", "javax..", "io.netty..", "org.slf4j..", "org.jspecify.."));
+    }
+
+    @Test
+    void engineNeutralCodeUsesNeitherMySqlNorJdbc() {
+        check(noClasses()
+                .that(resideInAnyPackage(LOG, ENGINE, CLUSTER, "io.shareddb.proxy.core..")
+                        .and(not(resideInAPackage(MYSQL))))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(PROTOCOL, MYSQL, "io.shareddb.proxy.mysql..", "java.sql..", "javax.sql.."));
+    }
+
+    @Test
+    void adminServicesDoNotUseHttp() {
+        forbid(
+                "io.shareddb.api.admin..",
+                "io.undertow..",
+                "io.shareddb.api.http..",
+                "io.shareddb.api.v1..",
+                "io.shareddb.api.peer..",
+                "io.shareddb.api.compat..");
+    }
+
+    @Test
+    void librariesStayInTheirPackages() {
+        confine("io.microraft..", "io.shareddb.log.raft..");
+        confine("io.undertow..", API);
+        confine("com.mysql..", NODE);
+        confine("com.zaxxer..", NODE);
+        confine("io.micrometer..", "io.shareddb.node.admin..");
+        confine("io.prometheus..", "io.shareddb.node.admin..");
+        confine("picocli..", LAUNCHER);
+        confine("ch.qos.logback..", LAUNCHER);
+    }
+
+    @Test
+    void onlyTheWiringNamesAFlavor() {
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        PROTOCOL, // The codec reads the events of both flavors.
+                        "io.shareddb.engine.mysql.flavor.mariadb..",
+                        "io.shareddb.engine.mysql.managed..",
+                        NODE)
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.shareddb.engine.mysql.flavor.mariadb..")
+                        .or(simpleNameStartingWith("MariaDb"))));
+    }
+
+    @Test
+    void onlyTheLauncherExitsOrWritesToTheTerminal() {
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackage("io.shareddb.launcher")
+                .should()
+                .callMethod(System.class, "exit", int.class)
+                .orShould()
+                .accessField(System.class, "out")
+                .orShould()
+                .accessField(System.class, "err"));
+    }
+
+    @Test
+    void nothingRunsOnTheCommonPool() {
+        check(noClasses()
+                .should()
+                .callMethod(CompletableFuture.class, "supplyAsync", Supplier.class)
+                .orShould()
+                .callMethod(CompletableFuture.class, "runAsync", Runnable.class)
+                .orShould()
+                .callMethod(ForkJoinPool.class, "commonPool"));
+    }
+
+    @Test
+    void launcherSetsNoDeadlineByTheWallClock() {
+        check(noClasses()
+                .that()
+                .resideInAPackage(LAUNCHER)
+                .should()
+                .callMethod(System.class, "currentTimeMillis")
+                .orShould()
+                .callMethod(Instant.class, "isAfter", Instant.class)
+                .orShould()
+                .callMethod(Instant.class, "isBefore", Instant.class));
+    }
+
+    private static void forbid(String user, String... dependencies) {
+        check(noClasses()
+                .that()
+                .resideInAPackage(user)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(dependencies));
+    }
+
+    private static void confine(String library, String owner) {
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackage(owner)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(library));
+    }
+
+    private static void check(ArchRule rule) {
+        rule.check(Project.CLASSES);
+    }
+}

@@ -1,0 +1,101 @@
+package io.shareddb.proxy.mysql.programs;
+
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What a stored program may leave in the session that runs it. Errs on the side of too much.
+ *
+ * @param locks the names of those that it takes
+ */
+record SessionEffects(Set<String> locks, Set<Trait> traits) {
+    static final SessionEffects NONE = new SessionEffects(Set.of(), Set.of());
+
+    private static final int MAX_LOCKS = 64;
+    private static final Pattern LOCK =
+            Pattern.compile("(?i)\\bGET_LOCK`?\\s*+\\((?:\\s*+(['\"])([ -~&&[^'\"\\\\]]{1,64})\\1\\s*+,)?");
+    private static final String VARIABLE = "@(?:[\\w$.\\x80-\\uffff]++|['\"`][^'\"`]{1,200}+['\"`])";
+    private static final Pattern UNREPORTED_ASSIGNMENT = Pattern.compile("(?i)" + VARIABLE + "\\s*+:="
+            + "|\\bINTO\\s*+(?:[\\w$`]++\\s*+,\\s*+){0,200}+@"
+            + "|\\b(?:CALL|DIAGNOSTICS)\\b[^;@]{0,1000}+@(?!@)");
+    private static final Pattern ASSIGNMENT = Pattern.compile("(?i)(?:\\bSET|,)\\s*+" + VARIABLE + "\\s*+=");
+
+    /** One that the same body does not drop afterwards. Engines do not report those that a query fills. */
+    private static final Pattern TEMPORARY_TABLE = Pattern.compile(
+            "(?is)\\b(?:CREATE|REPLACE)\\s++TEMPORARY\\s++TABLE\\s*+(?:IF\\s++NOT\\s++EXISTS\\s*+)?+`?+(\\w*+)"
+                    + "(?!.*?\\bDROP\\b[^;]{0,200}\\b\\1\\b)");
+
+    private static final Pattern RELEASE = Pattern.compile("(?i)\\bRELEASE_(?:LOCK|ALL_LOCKS)\\b");
+
+    /** What else it does. */
+    enum Trait {
+        /**
+         * It leaves what no other connection can ask for: a user variable, a temporary table, or a lock with a computed
+         * name.
+         */
+        UNTRACEABLE,
+        /** It assigns a user variable with {@code SET}, which the engine reports if the statement succeeds. */
+        SETS_VARIABLE,
+        RELEASES_LOCKS
+    }
+
+    SessionEffects {
+        locks = Set.copyOf(locks);
+        traits = Set.copyOf(traits);
+    }
+
+    /** Strings count as code: they may be executed, and engines show bodies without the escapes in them. */
+    static SessionEffects of(String body) {
+        Set<String> locks = new HashSet<>();
+        Set<Trait> traits = EnumSet.noneOf(Trait.class);
+        for (Matcher lock = LOCK.matcher(body); lock.find(); ) {
+            if (lock.group(2) == null) {
+                traits.add(Trait.UNTRACEABLE);
+            } else {
+                locks.add(lock.group(2));
+            }
+        }
+        if (UNREPORTED_ASSIGNMENT.matcher(body).find()
+                || TEMPORARY_TABLE.matcher(body).find()) {
+            traits.add(Trait.UNTRACEABLE);
+        }
+        if (ASSIGNMENT.matcher(body).find()) {
+            traits.add(Trait.SETS_VARIABLE);
+        }
+        if (RELEASE.matcher(body).find()) {
+            traits.add(Trait.RELEASES_LOCKS);
+        }
+        return bounded(locks, traits);
+    }
+
+    private static SessionEffects bounded(Set<String> locks, Set<Trait> traits) {
+        return locks.size() > MAX_LOCKS || traits.contains(Trait.UNTRACEABLE)
+                ? only(Trait.UNTRACEABLE)
+                : new SessionEffects(locks, traits);
+    }
+
+    static SessionEffects only(Trait trait) {
+        return new SessionEffects(Set.of(), Set.of(trait));
+    }
+
+    boolean isEmpty() {
+        return locks.isEmpty() && traits.isEmpty();
+    }
+
+    boolean has(Trait trait) {
+        return traits.contains(trait);
+    }
+
+    SessionEffects plus(SessionEffects other) {
+        return bounded(union(locks, other.locks), union(traits, other.traits));
+    }
+
+    private static <T> Set<T> union(Set<T> one, Set<T> other) {
+        return Stream.concat(one.stream(), other.stream()).collect(Collectors.toSet());
+    }
+}

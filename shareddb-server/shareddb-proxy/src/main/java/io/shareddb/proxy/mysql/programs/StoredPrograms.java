@@ -1,0 +1,143 @@
+package io.shareddb.proxy.mysql.programs;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.shareddb.engine.EngineException;
+import io.shareddb.engine.mysql.admin.AdminSession;
+import io.shareddb.engine.mysql.admin.Quoting;
+import io.shareddb.log.io.FailureText;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows what the stored programs of this node's engine may leave in sessions. Reads them when a statement needs that,
+ * so only on the leader. Thread-safe; asks the engine on threads of its own, which end when they are idle.
+ */
+public final class StoredPrograms {
+    private static final Logger log = LoggerFactory.getLogger(StoredPrograms.class);
+    private static final int THREADS = 2;
+    private static final Duration READ_LIMIT = Duration.ofMinutes(5);
+    private static final Duration QUERY_LIMIT = Duration.ofSeconds(5);
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Pattern MAY_CHANGE_PROGRAMS =
+            Pattern.compile("(?i)\\b(PROCEDURE|FUNCTION|TRIGGER|PACKAGE|VIEW|RENAME|DROP)\\b");
+    private static final Pattern DROPS_UNNAMED =
+            Pattern.compile("(?is)\\b(DROP|REPLACE)\\b.{1,200}?\\b(TRIGGER|DATABASE|SCHEMA)\\b");
+
+    private final Supplier<Optional<DataSource>> engine;
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(), // each session waits for its one task
+            new DefaultThreadFactory("stored-programs", true));
+    private final AtomicLong version = new AtomicLong(1);
+    private volatile long readVersion;
+    private volatile ProgramCatalog catalog = ProgramCatalog.EMPTY;
+    private @Nullable CompletableFuture<Boolean> reading; // guarded by this
+
+    /** {@code engine} gives connections with all privileges; empty while it does not run. */
+    public StoredPrograms(Supplier<Optional<DataSource>> engine) {
+        this.engine = engine;
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** The engine may hold other programs now. */
+    public void invalidate() {
+        version.incrementAndGet();
+    }
+
+    /** The engine has executed the definition {@code sql}. Most definitions change nothing here. */
+    public void defined(String sql) {
+        if (MAY_CHANGE_PROGRAMS.matcher(sql).find()
+                && (isStale()
+                        || !SessionEffects.of(sql).isEmpty()
+                        || catalog.isNamedIn(sql)
+                        || (!catalog.isEmpty() && DROPS_UNNAMED.matcher(sql).find()))) {
+            invalidate();
+        }
+    }
+
+    boolean isStale() {
+        return readVersion != version.get();
+    }
+
+    ProgramCatalog catalog() {
+        return catalog;
+    }
+
+    /** Completes when the catalog is up to date, or statements have waited long enough for it. Never fails. */
+    synchronized CompletableFuture<Boolean> refresh() {
+        CompletableFuture<Boolean> running = reading;
+        if (running != null) {
+            return running;
+        }
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        reading = done;
+        threads.execute(() -> read(done));
+        return done.completeOnTimeout(false, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void read(CompletableFuture<Boolean> done) {
+        try (AdminSession session = connect(READ_LIMIT)) {
+            while (!endReadingIfCurrent()) {
+                long wanted = version.get();
+                catalog = ProgramCatalog.read(session.connection());
+                readVersion = wanted;
+            }
+        } catch (SQLException | RuntimeException e) {
+            log.warn("stored programs cannot be read: {}", FailureText.of(e));
+            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, threads).execute(this::endReading);
+        }
+        done.complete(true);
+    }
+
+    private synchronized boolean endReadingIfCurrent() {
+        boolean current = !isStale();
+        if (current) {
+            endReading();
+        }
+        return current;
+    }
+
+    private synchronized void endReading() {
+        reading = null;
+    }
+
+    /** Those of {@code locks} that a connection holds; all if the engine does not say. Never fails. */
+    CompletionStage<Set<String>> heldBy(long connectionId, Set<String> locks) {
+        return CompletableFuture.supplyAsync(() -> askForLocks(connectionId, locks), threads)
+                .exceptionally(failure -> locks);
+    }
+
+    /** On another connection, so that the session keeps its warnings and {@code ROW_COUNT()}. */
+    private Set<String> askForLocks(long connectionId, Set<String> locks) {
+        try (AdminSession session = connect(QUERY_LIMIT)) {
+            return locks.stream()
+                    .filter(lock -> session.value(
+                                    "SELECT IS_USED_LOCK(" + Quoting.string(lock) + ") <=> " + connectionId)
+                            .equals("1"))
+                    .collect(Collectors.toSet());
+        }
+    }
+
+    private AdminSession connect(Duration limit) {
+        return AdminSession.open(
+                engine.get().orElseThrow(() -> new EngineException("the engine is not running")), limit);
+    }
+}
