@@ -1,6 +1,6 @@
 package io.shareddb.engine;
 
-/** The engine's program was started and did not come up on its data: they may be broken. */
+/** Signals that the engine process was launched but failed to start on its data, which may be corrupt. */
 public final class BrokenEngineException extends EngineException {
     public BrokenEngineException(String message) {
         super(message);

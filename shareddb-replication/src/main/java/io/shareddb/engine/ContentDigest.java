@@ -3,15 +3,15 @@ package io.shareddb.engine;
 import java.util.Map;
 
 /**
- * What an engine holds, so short that it can be sent to others and compared with what theirs hold. Immutable.
+ * A digest of an engine's content, small enough to send to other nodes for comparison. Immutable.
  *
- * @param parts by kind and name, as in {@code table rental.film}
- * @param tablesRead how many tables were read until now
- * @param tables how many there are
- * @param finished nothing more will be read; tables that are missing from what was read were too much
+ * @param parts the database objects, keyed by kind and name, for example {@code table rental.film}
+ * @param tablesRead the number of tables that have been read so far
+ * @param tables the total number of tables
+ * @param finished whether reading is complete; any unread tables exceeded the time limit
  */
 public record ContentDigest(Map<String, Part> parts, int tablesRead, int tables, boolean finished) {
-    /** Of a part that has no rows, or whose rows were not read. */
+    /** The row count of an object that has no rows or whose rows were not read. */
     public static final long UNREAD = -1;
 
     public ContentDigest {
@@ -19,19 +19,20 @@ public record ContentDigest(Map<String, Part> parts, int tablesRead, int tables,
     }
 
     /**
-     * One database, table, view, trigger, routine, event or account.
+     * The digest of one database, table, view, trigger, routine, event or account.
      *
-     * @param definition equal where it is defined alike
-     * @param rows of a table that was read; else {@link #UNREAD}
-     * @param checksum of these rows, comparable between engines of one series; else empty
+     * @param definition a digest that is equal for objects with the same definition
+     * @param rows the row count of a table that was read, or {@link #UNREAD}
+     * @param checksum the checksum of the rows, comparable between engines of one series, or an empty string if they
+     *     were not read
      */
     public record Part(String definition, long rows, String checksum) {
-        /** One without rows. */
+        /** Returns a part that has only a definition and no rows. */
         public static Part defined(String definition) {
             return new Part(definition, UNREAD, "");
         }
 
-        /** The same, read. */
+        /** Returns a copy of this part with the given row count and checksum. */
         public Part with(long count, String sum) {
             return new Part(definition, count, sum);
         }

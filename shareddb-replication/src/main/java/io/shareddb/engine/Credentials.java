@@ -1,10 +1,10 @@
 package io.shareddb.engine;
 
 /**
- * An account's name and password.
+ * The name and password of an account.
  *
- * @param user the account's name
- * @param password in clear; never logged
+ * @param user the account name
+ * @param password the plaintext password, which is never logged
  */
 public record Credentials(String user, String password) {
     @Override

@@ -1,6 +1,9 @@
 package io.shareddb.engine;
 
-/** The engine holds a transaction that the committed history does not have at that place: it needs a reseed. */
+/**
+ * Signals that the engine holds a transaction that the committed history does not have at that position. The engine
+ * must be reseeded.
+ */
 public final class DivergedException extends EngineException {
     public DivergedException(String message) {
         super(message);

@@ -6,20 +6,22 @@ import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 
 /**
- * Administers one running engine: each method is a step of a role change, may be repeated, and blocks. One thread at a
- * time, but for {@link #info}, {@link #state}, {@link #awaitApplied}, {@link #expectWriters}, {@link #shareVariables}
- * and {@link #recordVariables}. Every method fails with {@link EngineException}.
+ * Administers one running engine. Each method is a blocking, repeatable step of a role change, and reports failures
+ * with {@link EngineException}.
+ *
+ * <p>Only one thread at a time may call these methods, except for {@link #info}, {@link #state}, {@link #awaitApplied},
+ * {@link #expectWriters}, {@link #shareVariables} and {@link #recordVariables}.
  */
 public interface Engine {
-    /** An engine that says nothing for so long is given up by whoever waits for a statement; all of these are short. */
+    /** The time without a response after which an administrative statement fails. All such statements are short. */
     Duration SILENCE = Duration.ofSeconds(30);
 
     /**
-     * The same for what is done on the way to leadership, while it lasts, and on the way out: clients wait meanwhile.
+     * The read timeout while the node gains, holds or gives up leadership. It is shorter because clients are waiting.
      */
     Duration SILENCE_OF_LEADER = Duration.ofSeconds(5);
 
-    /** The same for {@link #closeForWrites}, beyond the time that it is given. */
+    /** The read timeout for {@link #closeForWrites}, in addition to that method's own timeout. */
     Duration SILENCE_OF_CLOSING = Duration.ofSeconds(2);
 
     EngineInfo info();
@@ -27,98 +29,107 @@ public interface Engine {
     EngineState state();
 
     /**
-     * Sets and checks what every role needs; after each start of the engine. The engine is read-only and does not
-     * follow afterwards, also if this fails because of its content.
+     * Applies and checks the settings that every role needs. Call this method after each engine start. Afterwards the
+     * engine is read-only and does not follow, even if this method fails because of the engine's data.
      *
-     * @throws IncompleteCopyException if loading a snapshot was interrupted: only {@link #snapshotLoader} helps
+     * @throws IncompleteCopyException if a snapshot load was interrupted, which only {@link #snapshotLoader} can repair
      */
     void prepare();
 
     /**
-     * Follows: relaxed durability, read-only, scheduled events off, one applier, its position set to {@code from}
-     * explicitly, then started.
+     * Makes the engine a follower. Relaxes durability, makes the engine read-only, disables scheduled events and
+     * selects serial apply. Then sets the applier's position to {@code from} and starts the applier.
      *
-     * @param from what the engine holds; it gets everything after that
-     * @throws DivergedException if the engine holds more than {@code from} says
+     * @param from the position that the engine holds; it receives all later transactions
+     * @throws DivergedException if the engine holds transactions beyond {@code from}
      */
     void follow(RelayAddress relay, EnginePosition from);
 
     /**
-     * Changes, while it follows, how it applies: one transaction after the other, as it does after {@link #follow}, or
-     * several at once. Waits for what is being applied. If it fails, the engine may not apply at all until it is told
-     * to follow again.
+     * Switches a following engine between serial apply, which is the mode after {@link #follow}, and parallel apply.
+     * Waits for the transactions that are being applied. After a failure, the applier may stay stopped until the next
+     * call of {@link #follow}.
      */
     void applyInParallel(boolean parallel);
 
-    /** Stops the applier when it has finished what it is at; idempotent. */
+    /** Stops the applier after it has finished its current work. Idempotent. */
     void stopFollowing();
 
-    /** Waits until the engine, following, has applied {@code position}. @return false when it has not in time */
+    /**
+     * Waits until the following engine has applied {@code position}.
+     *
+     * @return false if the timeout elapsed first
+     */
     boolean awaitApplied(EnginePosition position, Duration timeout);
 
     /**
-     * Makes commits wait for the capture and be synced, each one. The engine is still read-only; the capture connects
-     * next.
+     * Makes every commit wait for the capture and sync to disk. The engine stays read-only. The next step is to connect
+     * the capture.
      *
-     * @param epoch the epoch to be opened; makes the engine's new GTIDs unique
+     * @param epoch the epoch to be opened, which makes the engine's new GTIDs unique
      */
     void prepareToLead(long epoch);
 
-    /** Lets clients write and scheduled events run. The capture is connected. */
+    /** Allows client writes and scheduled events. The capture must be connected. */
     void openForWrites();
 
     /**
-     * No new writes. Waits behind commits that wait for the capture, so only when none is stuck.
+     * Blocks new writes. This waits for commits that are waiting for the capture, so it succeeds only if no commit is
+     * stuck.
      *
-     * @return false if it could not be done in time
+     * @return false if the timeout elapsed first
      */
     boolean closeForWrites(Duration timeout);
 
     /**
-     * Makes what clients set with {@code SET GLOBAL} the same on all engines: one that leads writes down what was set,
-     * one that follows takes it. For now and then, while it leads or follows; cheap when nothing was set. Failures are
-     * logged: the next call tries again.
+     * Replicates the values that clients set with {@code SET GLOBAL}: the leader records them, and a follower applies
+     * them. Call this method periodically while the engine leads or follows. It is cheap if nothing has changed.
+     * Failures are logged, and the next call retries.
      */
     default void shareVariables() {}
 
     /**
-     * Gives the appliers of an engine that follows the global variables under which the leader executed the next
-     * definition. They have applied everything before it. Appliers keep the values that they began with, so they are
-     * restarted after a change. Any thread.
+     * Gives a follower's appliers the global variables under which the leader executed the next DDL statement. The
+     * appliers must have applied all earlier transactions. Appliers keep the values that they started with, so they are
+     * restarted after a change. May be called from any thread.
      *
-     * @param known what the last call returned since the engine was told to follow; 0 at first
-     * @return the number of the newest change that the appliers have now
+     * @param known the result of the previous call since the engine started to follow, or 0 for the first call
+     * @return the number of the newest change that the appliers now have
      */
     default long prepareForDefinition(long known) {
         return known;
     }
 
     /**
-     * The same for an engine that leads, at once: returns when a majority has what was set. Which events are disabled
-     * is kept along with it.
+     * Immediately records the leader's changed global variables and the list of disabled events. Returns when a quorum
+     * has them.
      */
     default void recordVariables() {}
 
     /**
-     * Tells how many sessions write at once, now and then while leading, so that the engine groups their commits.
-     * Cheap.
+     * Reports the number of concurrently writing sessions, so that the engine can group their commits. Call this method
+     * periodically while the engine leads. Cheap to call.
      *
      * @param writers 0 or more
      */
     void expectWriters(int writers);
 
     /**
-     * Tells a leading engine whether it is to sync each commit, as it does after {@link #prepareToLead}. Without, the
-     * end of the process loses nothing, but a loss of power may take the last commits, from binlog and data not alike.
+     * Sets whether the leader's engine syncs every commit, as it does after {@link #prepareToLead}. Without syncing, a
+     * process crash loses nothing. A power loss, however, may lose the last commits and leave the binlog and the data
+     * inconsistent.
      */
     void syncCommits(boolean each);
 
-    /** Tells an engine without a binlog which position the dump has that it was loaded with, before {@link #follow}. */
+    /**
+     * Sets the position of the dump that was loaded into an engine without a binlog. Call this method before
+     * {@link #follow}.
+     */
     default void assumePosition(EnginePosition position) {}
 
-    /** Takes a consistent copy while the engine works. */
+    /** Returns a source that takes consistent snapshots while the engine is in use. */
     SnapshotSource snapshotSource();
 
-    /** Replaces all of the engine's content. */
+    /** Returns a loader that replaces all of the engine's data. */
     SnapshotLoader snapshotLoader();
 }

@@ -3,15 +3,15 @@ package io.shareddb.engine;
 import java.util.List;
 
 /**
- * What clients keep in an engine, as it can be told without reading rows. Immutable.
+ * A summary of the client data in an engine, obtained without reading rows. Immutable.
  *
- * @param databases that have something in them, by name; those that every engine brings itself are left out
+ * @param databases the non-empty databases, sorted by name, excluding the engine's system databases
  */
 public record EngineContent(List<Database> databases) {
-    /** Holds nothing. */
+    /** The content of an empty engine. */
     public static final EngineContent NOTHING = new EngineContent(List.of());
 
-    /** How many tables are named, over all databases. */
+    /** The maximum number of tables that are listed by name, across all databases. */
     public static final int NAMED_TABLES = 2000;
 
     public EngineContent {
@@ -19,12 +19,12 @@ public record EngineContent(List<Database> databases) {
     }
 
     /**
-     * One database.
+     * The summary of one database.
      *
-     * @param name as the engine has it
-     * @param tables by name; views and sequences among them
-     * @param unnamedTables how many more there are
-     * @param programs routines and events
+     * @param name the name as the engine stores it
+     * @param tables the tables, views and sequences, sorted by name
+     * @param unnamedTables the number of further tables that are not listed
+     * @param programs the number of routines and events
      */
     public record Database(String name, List<Table> tables, int unnamedTables, int programs) {
         public Database {
@@ -33,14 +33,14 @@ public record EngineContent(List<Database> databases) {
     }
 
     /**
-     * One table.
+     * The summary of one table.
      *
-     * @param name as the engine has it
-     * @param rows as the engine estimates
+     * @param name the name as the engine stores it
+     * @param rows the engine's estimate of the row count
      */
     public record Table(String name, long rows) {}
 
-    /** Nothing is in it. */
+    /** Returns whether the engine holds no client data. */
     public boolean nothing() {
         return databases.isEmpty();
     }

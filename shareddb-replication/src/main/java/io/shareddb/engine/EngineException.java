@@ -2,7 +2,10 @@ package io.shareddb.engine;
 
 import org.jspecify.annotations.Nullable;
 
-/** An engine did not do what it was asked; the message says what was tried, found and needed. */
+/**
+ * Signals that an engine operation failed. The message describes the operation, the actual result and the expected
+ * result.
+ */
 public class EngineException extends RuntimeException {
     public EngineException(String message) {
         super(message);
@@ -13,10 +16,10 @@ public class EngineException extends RuntimeException {
     }
 
     /**
-     * Returns the exception whose stack trace belongs in the log. An engine that crashes or is stopped is normal, and
-     * its message says enough.
+     * Returns the exception whose stack trace should be logged. An engine crash or shutdown is expected, so its message
+     * is sufficient.
      *
-     * @return null if {@code failure} is an engine's failure, and {@code failure} itself otherwise
+     * @return null if {@code failure} is an engine failure, and {@code failure} itself otherwise
      */
     public static @Nullable Throwable ifUnexpected(RuntimeException failure) {
         return failure instanceof EngineException ? null : failure;

@@ -4,7 +4,7 @@ import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.PositionCodec;
 
-/** A kind of database engine, as the cluster sees it. Stateless and thread-safe. */
+/** The cluster's view of one kind of database engine. Stateless and thread-safe. */
 public interface EngineFamily extends PositionCodec {
     /** Returns the name for messages, for example {@code MariaDB}. */
     String product();

@@ -1,11 +1,11 @@
 package io.shareddb.engine;
 
 /**
- * Which engine this is.
+ * The identity of a running engine.
  *
- * @param product for people: {@code MariaDB} or {@code MySQL}
- * @param version as the engine's greeting gives it, for example {@code 11.4.5-MariaDB-log}
- * @param pid its process, 0 when it is not ours
- * @param port its TCP port
+ * @param product the display name, {@code MariaDB} or {@code MySQL}
+ * @param version the version from the engine's greeting, for example {@code 11.4.5-MariaDB-log}
+ * @param pid the process id, or 0 if the operator does not manage the process
+ * @param port the TCP port
  */
 public record EngineInfo(String product, String version, long pid, int port) {}

@@ -1,14 +1,14 @@
 package io.shareddb.engine;
 
 /**
- * Which engine a node has, as far as that matters to the other nodes. Immutable.
+ * The product and version of a node's engine, which determine its compatibility with other nodes. Immutable.
  *
  * @param product {@code MariaDB} or {@code MySQL}
- * @param version which one
+ * @param version the version of that product
  */
 public record EngineKind(String product, EngineVersion version) {
     /**
-     * Reads what an engine says of itself.
+     * Parses the product and version that an engine reports.
      *
      * @param version for example {@code 11.4.5-MariaDB-log}
      */
@@ -17,18 +17,19 @@ public record EngineKind(String product, EngineVersion version) {
     }
 
     /**
-     * Whether each may replicate from the other and take copies of it: the same product and series, whatever the patch.
+     * Returns whether the two engines can replicate and load snapshots from each other. That requires the same product
+     * and series; the patch version may differ.
      */
     public boolean fits(EngineKind other) {
         return product.equals(other.product) && version.sameSeries(other.version);
     }
 
-    /** For people, for example {@code MySQL 9.7.4}. */
+    /** Returns the display name, for example {@code MySQL 9.7.4}. */
     public String describe() {
         return product + " " + version;
     }
 
-    /** What all engines of a cluster have in common, for example {@code MySQL 9.7}. */
+    /** Returns the product and series, which all engines of a cluster share, for example {@code MySQL 9.7}. */
     public String series() {
         return product + " " + version.major() + "." + version.minor();
     }

@@ -8,44 +8,48 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The engine of a node: one that the operator starts and stops itself, or one that somebody else runs. Thread-safe. */
+/** The engine process of a node, which is either managed by the operator or external. Thread-safe. */
 public interface EngineProcess extends AutoCloseable {
     /**
-     * Tells where to learn what is committed, before the first {@link #start}: a start may cut off the rest, provided
-     * that the history brings again what is committed after all.
+     * Sets the source of the committed position. Call this method before the first {@link #start}. A start may truncate
+     * transactions beyond that position, provided that the history supplies them again if they turn out to be
+     * committed.
      *
-     * @param known what this node knows to be committed; may be less than what is; any thread, must not block for long
+     * @param known supplies the position that this node knows to be committed, which may lag behind the cluster; it is
+     *     called from any thread and must not block for long
      */
     void knowCommitted(Supplier<EnginePosition> known);
 
     /**
-     * Initializes the data directory when it is empty, ends a process that an earlier operator left, starts the engine
-     * so that it cuts the tail that nobody acknowledged, and waits until it answers. Blocks.
+     * Starts the engine and blocks until it responds. First initializes an empty data directory and terminates any
+     * process that a previous operator left running. The engine truncates unacknowledged transactions as it starts.
      *
-     * @return true if the data directory was made anew
+     * @return true if the data directory was newly initialized
      */
     boolean start() throws InterruptedException;
 
     /**
-     * Whether this operator runs the process, so that it can kill it, start it with empty data, and have it cut off
-     * what nobody acknowledged. Never changes. Without: {@link #start} waits for it, {@link #kill} cuts it off from
-     * everybody and lets go what is stuck in it, and {@link #wipe} is not possible.
+     * Returns whether this operator runs the process, and can therefore kill it, start it with empty data and make it
+     * truncate unacknowledged transactions. The result never changes.
+     *
+     * <p>For an external engine, {@link #start} only waits for the engine, {@link #kill} disconnects all sessions and
+     * releases stuck commits, and {@link #wipe} is not supported.
      */
     boolean managed();
 
-    /** {@code kill -9}, and waits until it is gone; idempotent. */
+    /** Kills the process with {@code kill -9} and waits until it has exited. Idempotent. */
     void kill();
 
-    /** Stops it in order within {@code grace}, else kills it; idempotent. */
+    /** Stops the engine gracefully, and kills it if it has not stopped within {@code grace}. Idempotent. */
     void stop(Duration grace);
 
-    /** Completes when the process started last has ended, whoever ended it. */
+    /** Returns a stage that completes when the most recently started process exits for any reason. */
     CompletionStage<Integer> exited();
 
-    /** Does not block. */
+    /** Returns whether the engine is running. Does not block. */
     boolean alive();
 
-    /** 0 when it does not run. */
+    /** Returns the process id, or 0 if the engine is not running. */
     long pid();
 
     /**
@@ -58,34 +62,40 @@ public interface EngineProcess extends AutoCloseable {
     EngineFamily family();
 
     /**
-     * Deletes the data directory, so that the next {@link #start} makes it anew; only while it does not run, and is
-     * managed.
+     * Deletes the data directory, so that the next {@link #start} initializes a new one. The engine must be managed and
+     * stopped.
      */
     void wipe();
 
-    /** Copies of its files; none where the operator does not own them. */
+    /** Returns the support for file-level snapshots, or empty if the operator does not own the engine's files. */
     default Optional<FileCopies> files() {
         return Optional.empty();
     }
 
     /**
-     * Makes durable what the engine, running or not, has written to its files so far: what it has committed survives a
-     * loss of power from now on. Blocks for as long as the disk takes; only while it is managed.
+     * Flushes the engine's files to disk, so that all commits so far survive a power loss. The engine must be managed,
+     * and may be running or stopped. Blocks for as long as the disk takes.
      */
     void sync();
 
-    /** Returns why the last {@link #start} found that a loss of power may have damaged the data. Does not block. */
+    /**
+     * Returns the reason why the last {@link #start} suspected data damage from a power loss, or empty if it did not.
+     * Does not block.
+     */
     default Optional<String> distrusted() {
         return Optional.empty();
     }
 
-    /** Accepts the present data, and makes it durable. Blocks for as long as the disk takes. */
+    /** Accepts the current data as valid and makes it durable. Blocks for as long as the disk takes. */
     default void trust() {}
 
-    /** Records that the applier gets DDL next: a loss of power before {@link #syncDefinitions} causes distrust. */
+    /**
+     * Records that the applier is about to receive DDL. After a power loss before {@link #syncDefinitions}, the data is
+     * distrusted.
+     */
     default void beforeDefinition() {}
 
-    /** Tells whether {@link #syncDefinitions} is due. */
+    /** Returns whether {@link #syncDefinitions} is due. */
     default boolean hasUnsyncedDefinitions() {
         return false;
     }
@@ -107,7 +117,10 @@ public interface EngineProcess extends AutoCloseable {
         return true;
     }
 
-    /** Whether its files may grow: without room an engine fails on the best data. Cheap. */
+    /**
+     * Returns whether the engine's files have space to grow. On a full disk an engine fails even if its data is intact.
+     * Cheap to call.
+     */
     default boolean hasRoom() {
         return true;
     }

@@ -13,7 +13,7 @@ public record EngineProgress(String text, Map<String, Long> counters) {
         counters = Map.copyOf(counters);
     }
 
-    /** Tells whether this engine has every committed transaction of {@code other}, an engine of the same cluster. */
+    /** Returns whether this engine has every committed transaction of {@code other}, an engine of the same cluster. */
     public boolean includes(EngineProgress other) {
         return other.counters.entrySet().stream()
                 .allMatch(counter -> counters.getOrDefault(counter.getKey(), 0L) >= counter.getValue());

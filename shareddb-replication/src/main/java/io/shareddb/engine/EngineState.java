@@ -5,14 +5,15 @@ import io.shareddb.log.position.Gtid;
 import java.util.Optional;
 
 /**
- * What an engine says of itself at one instant.
+ * The state that an engine reports at one instant.
  *
- * @param applied what it has applied as a follower, from its own tables; on MySQL what it wrote itself is part of it
- * @param originated the last transaction that it wrote itself and keeps in its binlog, acknowledged or not; empty where
- *     {@code applied} tells that as well
- * @param following its applier runs
- * @param followError why its applier stopped, in its own words
- * @param readOnly clients cannot write
+ * @param applied the position that the engine has applied as a follower, read from its own tables; on MySQL it includes
+ *     local transactions
+ * @param originated the last local transaction in the engine's binlog, whether acknowledged or not; empty if
+ *     {@code applied} covers local transactions
+ * @param following whether the applier is running
+ * @param followError the engine's error message if the applier has stopped
+ * @param readOnly whether client writes are rejected
  */
 public record EngineState(
         EnginePosition applied,

@@ -3,12 +3,15 @@ package io.shareddb.engine;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A version of an engine; data of one {@code major.minor} series is understood by all of its patches. */
+/** The version of an engine. All patch releases of one {@code major.minor} series use compatible data. */
 public record EngineVersion(int major, int minor, int patch) implements Comparable<EngineVersion> {
     private static final Pattern NUMBERS = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)");
 
     /**
-     * The first {@code a.b.c} in {@code text}, for example of {@code mariadbd  Ver 11.4.5-MariaDB for linux-systemd}.
+     * Parses the first {@code a.b.c} in {@code text}, for example in {@code mariadbd Ver 11.4.5-MariaDB for
+     * linux-systemd}.
+     *
+     * @throws EngineException if the text contains no version
      */
     public static EngineVersion in(String text) {
         Matcher matcher = NUMBERS.matcher(text);
@@ -22,12 +25,12 @@ public record EngineVersion(int major, int minor, int patch) implements Comparab
                 Integer.parseInt(matcher.group(3)));
     }
 
-    /** Whether data of one are understood by the other. */
+    /** Returns whether both versions belong to the same series and therefore use compatible data. */
     public boolean sameSeries(EngineVersion other) {
         return major == other.major && minor == other.minor;
     }
 
-    /** Whether its series came after the other's. */
+    /** Returns whether this version belongs to a later series than {@code other}. */
     public boolean newerSeriesThan(EngineVersion other) {
         return major != other.major ? major > other.major : minor > other.minor;
     }

@@ -1,6 +1,9 @@
 package io.shareddb.engine;
 
-/** The engine holds part of a snapshot whose loading was interrupted: it needs a reseed before it serves. */
+/**
+ * Signals that the engine holds part of a snapshot whose load was interrupted. The engine must be reseeded before it
+ * serves clients.
+ */
 public final class IncompleteCopyException extends EngineException {
     public IncompleteCopyException(String message) {
         super(message);

@@ -1,10 +1,10 @@
 package io.shareddb.engine;
 
 /**
- * Where a follower's engine finds its operator's binlog server.
+ * The address at which a follower's engine reaches its operator's binlog server.
  *
- * @param host address that the engine can reach
- * @param port TCP port
- * @param account made anew at each start of the operator
+ * @param host an address that the engine can reach
+ * @param port the TCP port
+ * @param account the credentials, which are regenerated at each operator start
  */
 public record RelayAddress(String host, int port, Credentials account) {}

@@ -1,4 +1,4 @@
-/** What the rest of the code may know of a database engine. Start at {@link EngineFamily}. */
+/** The interfaces through which the rest of the code uses a database engine. Start at {@link EngineFamily}. */
 @NullMarked
 package io.shareddb.engine;
 

@@ -15,9 +15,9 @@ import java.util.stream.IntStream;
 /**
  * The nodes that {@code up} starts.
  *
- * @param directory of the cluster, absolute
- * @param nodes from node1 on
- * @param common settings of every node, beyond what makes up the plan; unmodifiable
+ * @param directory the absolute path of the cluster's directory
+ * @param nodes the nodes in order, starting with node1
+ * @param common additional settings that apply to every node; unmodifiable
  */
 record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> common) {
     static final String HOST = "127.0.0.1";
@@ -33,7 +33,7 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
             Setting.CLIENT_PORT,
             Setting.ADVERTISE_CLIENT_PORT,
             Setting.ADMIN_PORT,
-            Setting.ADMIN_TLS, // all is on this machine
+            Setting.ADMIN_TLS, // All nodes are on this machine.
             Setting.CLUSTER_PORT,
             Setting.ADVERTISE_CLUSTER_PORT,
             Setting.CLUSTER_SIZE,
@@ -47,30 +47,29 @@ record ClusterPlan(Path directory, List<NodePlan> nodes, Map<Setting, String> co
         common = Map.copyOf(common);
     }
 
-    /** Whether {@code setting} can be among the {@link #common} ones. */
+    /** Returns whether {@code setting} may be given the same value on all nodes through {@link #common}. */
     static boolean common(Setting setting) {
         return !OWN.contains(setting) && !setting.secret();
     }
 
     /**
-     * One node.
+     * The plan for one node.
      *
      * @param name {@code node1}, {@code node2} and so on
-     * @param layout its files
-     * @param mysqlPort of its MySQL endpoint
-     * @param uiPort of its management API
-     * @param apiPort of its cluster API
-     *
+     * @param layout the locations of the node's files
+     * @param mysqlPort the port for MySQL clients
+     * @param uiPort the port of the management API
+     * @param apiPort the port for traffic between nodes
      */
     record NodePlan(String name, NodeLayout layout, int mysqlPort, int uiPort, int apiPort) {
-        /** URL of its management API, without a slash at the end. */
+        /** Returns the URL of the node's management API, without a trailing slash. */
         String url() {
             return "http://" + HOST + ":" + uiPort;
         }
     }
 
     /**
-     * Plans {@code count} nodes. The first node has the given ports, and each further node adds one to them.
+     * Plans {@code count} nodes. The first node uses the given ports, and each further node uses the next higher ones.
      */
     static List<NodePlan> nodes(Path directory, int count, int mysqlPort, int uiPort, int apiPort) {
         return IntStream.range(0, count)

@@ -17,16 +17,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where this program was started from: the jar, beside it {@code lib/}, {@code engines/}, the operators' JVM flags and
- * the archive of loaded classes.
+ * The installation that this program was started from. The directory of the jar also contains {@code lib/},
+ * {@code engines/}, the JVM flags for operators and the class data sharing archive.
  *
- * @param jar the launcher's jar, or a directory of classes when it is run from a build's output
+ * @param jar the launcher's jar, or a directory of classes when running from build output
  * @param mainClass the name of the entry point, which a directory of classes does not declare
  */
 record Distribution(Path jar, String mainClass) {
-    /** JVM flags of operators, one a line; read by {@code java} itself. */
+    /** The file with the JVM flags for operators, one per line. The {@code java} launcher reads it directly. */
     private static final String JVM_FLAGS = "operator.jvm";
-    /** Loaded classes as the JVM maps them, made by the start script; not needed. */
+    /** The optional class data sharing archive, which the start script creates. */
     private static final String CLASS_ARCHIVE = "shareddb.jsa";
 
     /** Returns the distribution from which {@code mainClass} was loaded. */
@@ -50,7 +50,7 @@ record Distribution(Path jar, String mainClass) {
                             && file.toString().endsWith(".jar"))
                     .max(Comparator.naturalOrder());
         } catch (IOException e) {
-            return Optional.empty(); // the node looks for an installed engine
+            return Optional.empty(); // The node falls back to an installed engine.
         }
     }
 

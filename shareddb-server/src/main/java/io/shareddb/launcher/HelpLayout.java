@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Gives the help of all commands the same layout, and divides the top-level commands into sections. */
+/** Applies a common layout to the help of all commands, and groups the top-level commands into sections. */
 final class HelpLayout {
     /** The sections of the top-level help and of the reference. */
     static final List<Section> SECTIONS = List.of(

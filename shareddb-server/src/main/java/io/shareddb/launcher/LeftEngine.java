@@ -5,13 +5,13 @@ import io.shareddb.node.layout.PidFile;
 import java.util.Arrays;
 import java.util.OptionalLong;
 
-/** Ends an engine whose operator died before it could. Stateless. */
+/** Kills an engine whose operator died without stopping it. Stateless. */
 final class LeftEngine {
     private LeftEngine() {}
 
     /**
-     * Kills the process that {@code engine.pid} names, if it is this node's engine and not another process that got its
-     * number.
+     * Kills the process named in {@code engine.pid}, provided that it is this node's engine and not another process
+     * that reuses the pid.
      */
     static void kill(NodeLayout layout) {
         OptionalLong pid = PidFile.read(layout.enginePid());

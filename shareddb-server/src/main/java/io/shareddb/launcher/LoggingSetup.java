@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the messages of this process to standard output or a file that is rolled by size. Stateless. */
+/** Configures this process to log to standard output or to a file that is rotated by size. Stateless. */
 final class LoggingSetup {
     private static final String PATTERN = "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{0}: %msg%n";
     private static final String MAX_FILE_SIZE = "10MB";
@@ -39,16 +39,15 @@ final class LoggingSetup {
         ch.qos.logback.classic.Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
         root.addAppender(appender);
-        // That a connection to an engine broke says who used it, where it matters; the pool would say it once more,
-        // with a trace.
+        // Callers report a broken engine connection where it matters. The pool would log it again, with a stack trace.
         context.getLogger("com.zaxxer.hikari.pool.ProxyConnection").setLevel(Level.ERROR);
         setLevel(config);
     }
 
-    /** Changes the least level of messages. */
+    /** Changes the minimum log level. */
     static void setLevel(LoggingConfig config) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
-        // The consensus core warns of everything that an election brings with it; the log tells what came of it.
+        // MicroRaft warns about the routine events of every election. The Raft log layer already reports the outcome.
         context.getLogger("io.microraft").setLevel(config.level().equals("DEBUG") ? Level.INFO : Level.ERROR);
         context.getLogger("io.shareddb").setLevel(Level.toLevel(config.level()));
     }
@@ -59,7 +58,10 @@ final class LoggingSetup {
         return encoder;
     }
 
-    /** {@code timestamp} in milliseconds, {@code level}, {@code threadName}, {@code loggerName}, {@code formattedMessage}, {@code throwable}. */
+    /**
+     * Returns an encoder that writes the JSON fields {@code timestamp} (in milliseconds), {@code level},
+     * {@code threadName}, {@code loggerName}, {@code formattedMessage} and {@code throwable}.
+     */
     private static Encoder<ILoggingEvent> json() {
         JsonEncoder encoder = new JsonEncoder();
         encoder.setWithSequenceNumber(false);
@@ -68,7 +70,7 @@ final class LoggingSetup {
         encoder.setWithMarkers(false);
         encoder.setWithMDC(false);
         encoder.setWithKVPList(false);
-        encoder.setWithMessage(false); // with gaps for its arguments
+        encoder.setWithMessage(false); // Omit the raw message, which contains placeholders.
         encoder.setWithArguments(false);
         encoder.setWithFormattedMessage(true);
         return encoder;
@@ -94,7 +96,7 @@ final class LoggingSetup {
         return appender;
     }
 
-    /** Writes out what is buffered. */
+    /** Flushes buffered messages and stops logging. */
     static void close() {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
     }

@@ -47,7 +47,7 @@ public final class Main {
                 .getCommandSpec());
         moreCommands.accept(commandLine);
         HelpLayout.apply(commandLine);
-        commandLine.setExpandAtFiles(false); // values of parameters may begin with @
+        commandLine.setExpandAtFiles(false); // Parameter values may begin with @.
         commandLine.setParameterExceptionHandler((exception, arguments) -> reportUsage(exception));
         commandLine.setExecutionExceptionHandler((exception, command, parsed) -> report(exception, command.getErr()));
         return commandLine;
@@ -81,7 +81,7 @@ public final class Main {
                 err.println("Did you mean: " + String.join(" or ", withNoun) + "?");
             }
         } else {
-            // Picocli appends the Java exception to the message about a value that it cannot convert.
+            // Remove the Java exception that picocli appends to the message for an invalid value.
             printError(err, String.valueOf(exception.getMessage()).replaceFirst(" \\(java\\..*", ""));
             UnmatchedArgumentException.printSuggestions(exception, err);
         }

@@ -12,18 +12,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Asks nodes of this machine how they are; none has to answer. Thread-safe. */
+/** Queries the status of nodes on this machine, and tolerates nodes that do not respond. Thread-safe. */
 final class NodeProbe {
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
     private final Map<String, ManagementClient> nodes = new ConcurrentHashMap<>();
 
-    /** The cluster as the node at {@code url} sees it; empty if it does not tell. */
+    /** Returns the cluster status as reported by the node at {@code url}, or empty if the request fails. */
     Optional<JsonNode> cluster(String url) throws InterruptedException {
         return get(url, "/v1/cluster");
     }
 
-    /** Whether {@code path}, a probe, answers 200. */
+    /** Returns whether the probe at {@code path} responds with status 200. */
     boolean answers(String url, String path) throws InterruptedException {
         return get(url, path).isPresent();
     }
@@ -34,7 +34,7 @@ final class NodeProbe {
         try {
             return Optional.of(node.call(ApiRequest.get(path).within(LIMIT)));
         } catch (ApiException | UnreachableException e) {
-            return Optional.empty(); // whether it answers is the question
+            return Optional.empty(); // A failed request is a valid probe result.
         }
     }
 }

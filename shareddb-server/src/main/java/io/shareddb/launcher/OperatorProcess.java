@@ -13,17 +13,19 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operator as a child process: started again and again under its own name, stopped with its engine. Thread-safe.
+ * Runs one operator as a child process, which can be restarted under the same name and is stopped together with its
+ * engine. Thread-safe.
  *
- * <p>The child ignores the terminal's interrupt, which goes to every process at once, because {@code up} stops the
- * nodes in order. Its standard input is a pipe that ends with {@code up}, however that ends; then it stops by itself.
+ * <p>The child ignores the terminal's interrupt signal, which reaches all processes at once, so that {@code up} can
+ * stop the nodes in order. The child's standard input is a pipe that closes when {@code up} exits for any reason. The
+ * child then stops by itself.
  */
 final class OperatorProcess {
     private final NodePlan node;
     private final Map<Setting, String> settings;
     private final Distribution distribution;
 
-    private @Nullable Process process; // guarded by this
+    private @Nullable Process process; // Guarded by this.
 
     OperatorProcess(NodePlan node, Map<Setting, String> settings, Distribution distribution) {
         this.node = node;
@@ -35,7 +37,11 @@ final class OperatorProcess {
         return node;
     }
 
-    /** Starts it. @return completes with the exit code when it ends */
+    /**
+     * Starts the operator.
+     *
+     * @return a future that completes with the exit code when the process exits
+     */
     synchronized CompletableFuture<Integer> start() throws IOException {
         DurableFiles.createDirectories(node.layout().directory());
         List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", "trap '' INT HUP; exec \"$@\"", "sh"));
@@ -47,7 +53,8 @@ final class OperatorProcess {
                         node.layout().operatorLog().toFile()));
         Map<String, String> environment = builder.environment();
         for (Setting setting : Setting.values()) {
-            if (setting.name().startsWith("BACKUP_")) { // keys do not belong on a command line
+            // Inherit these, because keys must not appear on a command line.
+            if (setting.name().startsWith("BACKUP_")) {
                 continue;
             }
             environment.remove(setting.name());
@@ -67,7 +74,10 @@ final class OperatorProcess {
         return process != null && process.isAlive();
     }
 
-    /** Asks it to stop, kills it when it has not within {@code grace}, and ends an engine that it left. Blocks. */
+    /**
+     * Requests a graceful stop, kills the operator if it is still running after {@code grace}, and kills any orphaned
+     * engine. Blocks until done.
+     */
     void stop(Duration grace) throws InterruptedException {
         Process running;
         synchronized (this) {

@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
 
-/** The password of the cluster in a directory, readable by its owner alone. Stateless. */
+/** Stores the cluster's password in a file that only its owner can read. Stateless. */
 final class PasswordFile {
     private static final String ALPHABET = "23456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
-    private static final int LENGTH = 20; // some 116 bits
+    private static final int LENGTH = 20; // About 116 bits of entropy.
     private static final String NAME = "password";
 
     private PasswordFile() {}
@@ -20,16 +20,16 @@ final class PasswordFile {
     /**
      * The password to use.
      *
-     * @param text what it is
-     * @param generated whether it was made just now
+     * @param text the password in plain text
+     * @param generated whether the password was newly generated
      */
     record Password(String text, boolean generated) {}
 
     /**
-     * Reads it, or keeps the given one, or makes one.
+     * Returns the stored password. If there is none, stores the given password or a generated one.
      *
-     * @param given empty for none
-     * @throws CommandException if the directory has another one
+     * @param given the password that the user specified; empty for none
+     * @throws CommandException if the stored password differs from the given one
      */
     static Password of(Path directory, String given) throws IOException {
         Path file = directory.resolve(NAME);
@@ -48,14 +48,17 @@ final class PasswordFile {
         return new Password(text, given.isEmpty());
     }
 
-    /** The file in the directory of the cluster that {@code node} is a directory of, if there is one. */
+    /**
+     * Returns the password file of the cluster directory that contains the node directory {@code node}, if there is
+     * one.
+     */
     static Optional<Path> ofNode(Path node) {
         return Optional.ofNullable(node.toAbsolutePath().normalize().getParent())
                 .map(cluster -> cluster.resolve(NAME))
                 .filter(Files::isReadable);
     }
 
-    /** A new password. */
+    /** Generates a random password. */
     static String random() {
         SecureRandom random = new SecureRandom();
         StringBuilder text = new StringBuilder();

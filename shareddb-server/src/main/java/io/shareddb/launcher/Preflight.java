@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Finds problems that would make {@code up} fail, before it starts any node. */
+/** Detects problems that would make {@code up} fail, before any node is started. */
 final class Preflight {
     private Preflight() {}
 
-    /** Makes {@code directory} and tries to write there. */
+    /** Creates {@code directory} and verifies that it is writable. */
     static void checkWritable(Path directory) {
         try {
             DurableFiles.createDirectories(directory);
@@ -34,7 +34,7 @@ final class Preflight {
         }
     }
 
-    /** The nodes that an earlier start left in {@code directory}; 0 for a new one. */
+    /** Returns the number of nodes that an earlier start created in {@code directory}, or 0 for a new cluster. */
     static int nodesIn(Path directory) {
         int count = 0;
         while (Files.isDirectory(directory.resolve("node" + (count + 1)))) {
@@ -43,7 +43,7 @@ final class Preflight {
         return count;
     }
 
-    /** Names each node whose operator still runs, for example after {@code up} itself was killed. */
+    /** Returns a description of each node whose operator is still running, for example after {@code up} was killed. */
     static List<String> liveOperators(List<NodePlan> nodes) {
         return nodes.stream()
                 .filter(node -> PidFile.taken(node.layout().operatorPid()))
@@ -52,7 +52,7 @@ final class Preflight {
                 .toList();
     }
 
-    /** Every port must be a port, different from the others, and free. */
+    /** Verifies that all ports are valid, distinct and free. */
     static void checkPorts(List<NodePlan> nodes) {
         List<String> problems = new ArrayList<>();
         Map<Integer, String> used = new HashMap<>();
@@ -84,7 +84,7 @@ final class Preflight {
 
     private static boolean free(int port) {
         try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true); // as the servers do: a connection in TIME_WAIT is no obstacle
+            socket.setReuseAddress(true); // Like the servers, ignore connections in TIME_WAIT.
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             return true;
         } catch (IOException e) {

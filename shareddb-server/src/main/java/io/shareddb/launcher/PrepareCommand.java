@@ -23,8 +23,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code shareddb prepare}, for the start script: a node comes and goes, so that the engine is unpacked and the JVM
- * that runs this can write down which classes a node loads.
+ * The {@code shareddb prepare} command, which the start script uses. It starts and stops a temporary node, so that the
+ * engine is unpacked and the JVM can record the classes that a node loads.
  */
 @Command(
         name = "prepare",

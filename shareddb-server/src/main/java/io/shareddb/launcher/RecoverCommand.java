@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code shareddb cluster recover}. */
+/** The {@code shareddb cluster recover} command, which recovers a cluster that has permanently lost its quorum. */
 @Command(
         name = "recover",
         description = {
@@ -73,7 +73,7 @@ final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Map<Setting, String> flags = SettingOptions.given(spec.commandLine().getParseResult());
-        flags.putIfAbsent(Setting.CLUSTER_SIZE, "1"); // so that PEERS need not be there: the members are known
+        flags.putIfAbsent(Setting.CLUSTER_SIZE, "1"); // This makes PEERS optional; the members are already known.
         flags.putIfAbsent(Setting.LOG_LEVEL, "ERROR");
         RemainingNodes others;
         List<Path> places = new ArrayList<>(directories);
@@ -138,7 +138,7 @@ final class RecoverCommand implements Callable<Integer> {
         return ExitCodes.OK;
     }
 
-    /** Locks the directories of the survivors, as a running node does. */
+    /** Holds the locks on the survivors' directories, in the same way as a running node. */
     private static final class Held implements AutoCloseable {
         private final Deque<Closeable> open = new ArrayDeque<>();
         private final List<Survivor> survivors = new ArrayList<>();

@@ -15,16 +15,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** With which settings {@code recover} asks the other nodes. Stateless. */
+/** Determines the settings with which {@code recover} contacts the other nodes. Stateless. */
 final class RecoverySettings {
     private RecoverySettings() {}
 
     /**
-     * The settings that are given; where they lack something and a directory was made by {@code up}, which keeps no
-     * settings but the password and the nodes' secret, those of its nodes.
+     * Reads the given settings. If they are incomplete and a directory was created by {@code up}, adds the settings of
+     * its nodes. Such a directory stores only the password and the cluster secret.
      *
-     * @param directories of survivors, as they were named
-     * @throws ConfigException if they do not suffice
+     * @param directories the survivors' directories, as specified by the user
+     * @throws ConfigException if the settings are insufficient
      */
     static NodeConfig read(Map<String, String> environment, Map<Setting, String> flags, List<Path> directories) {
         Map<Setting, String> more = new EnumMap<>(flags);
@@ -43,7 +43,10 @@ final class RecoverySettings {
         }
     }
 
-    /** A text that is given comes before the file with it that was found. */
+    /**
+     * Removes the setting {@code file} if the environment sets {@code text}. An explicit value takes precedence over a
+     * discovered file.
+     */
     private static void drop(
             Map<Setting, String> settings, Setting file, Map<String, String> environment, Setting text) {
         if (environment.keySet().stream()
@@ -56,7 +59,7 @@ final class RecoverySettings {
         Optional<Path> password = PasswordFile.ofNode(directory);
         if (password.isPresent() && Files.isDirectory(directory)) {
             settings.putIfAbsent(Setting.DB_INIT_PASS_FILE, password.get().toString());
-            // nodes know each other by keys that follow from the cluster's name and its secret
+            // Nodes authenticate each other with keys derived from the cluster's name and secret.
             clusterName(directory).ifPresent(name -> settings.putIfAbsent(Setting.CLUSTER_NAME, name));
         }
         ClusterSecretFile.find(directory)
@@ -67,7 +70,7 @@ final class RecoverySettings {
     private static Optional<String> clusterName(Path directory) {
         try {
             return LocalNode.lastMembership(new FileStateStore(directory)).map(Membership::clusterName);
-        } catch (StateException e) { // whoever opens the directory says so
+        } catch (StateException e) { // The error is reported later, when the directory is opened.
             return Optional.empty();
         }
     }

@@ -25,12 +25,13 @@ import org.jspecify.annotations.Nullable;
 /** Probes the members whose directories were not given to the recovery. Not thread-safe. */
 final class RemainingNodes implements AutoCloseable {
     /**
-     * One of them.
+     * The result of probing one member.
      *
-     * @param member who and where; null when that is not known
-     * @param status what it says of itself; null when it does not answer as a member of this cluster
-     * @param problem why it does not; empty when it does
-     * @param unclear it may live all the same: it was not asked, or is there and does not take who asks for a node
+     * @param member the member's identity and address; null if unknown
+     * @param status the status that the member reported; null if it did not respond as a member of this cluster
+     * @param problem the reason for a missing status; otherwise empty
+     * @param unclear whether the member may be running despite the missing status, because it was not contacted or did
+     *     not accept the caller as a node
      */
     record Answer(@Nullable Member member, @Nullable NodeStatus status, String problem, boolean unclear) {}
 
@@ -44,7 +45,7 @@ final class RemainingNodes implements AutoCloseable {
         this.notAsked = notAsked;
     }
 
-    /** They are asked as a node of these settings would ask them. */
+    /** Returns an instance that contacts the members in the same way as a node with {@code config}. */
     static RemainingNodes of(NodeConfig config) throws IOException {
         if (config.trust().secret().isEmpty()) {
             return notAsked("CLUSTER_SECRET: not set (expected: the secret of the cluster)");
@@ -58,7 +59,7 @@ final class RemainingNodes implements AutoCloseable {
         return new RemainingNodes(null, why);
     }
 
-    /** Asks all at once; blocks for some seconds at most. */
+    /** Probes all remaining members in parallel. Blocks for at most a few seconds. */
     void ask(List<Survivor> survivors) {
         Set<NodeId> here = new HashSet<>();
         Set<NodeId> members = new TreeSet<>();
@@ -105,17 +106,20 @@ final class RemainingNodes implements AutoCloseable {
         }
     }
 
-    /** Returns the answer of each node. */
+    /** Returns the probe result of each member. */
     Map<NodeId, Answer> answers() {
         return answers;
     }
 
-    /** Why none was asked; empty if they were. */
+    /** Returns the reason why no member was contacted, or an empty string if the members were contacted. */
     String notAsked() {
         return notAsked;
     }
 
-    /** Explains why a majority may still be running, with the remedy. Empty if every node was probed. */
+    /**
+     * Explains why a quorum may still be running, and how to resolve the uncertainty. Returns empty if the state of
+     * every member is known.
+     */
     Optional<String> unclear() {
         List<String> some = answers.entrySet().stream()
                 .filter(entry -> entry.getValue().unclear())
@@ -132,7 +136,7 @@ final class RemainingNodes implements AutoCloseable {
                 + " certain that the other nodes are lost, add --without-asking.");
     }
 
-    /** Those that vote and answer. */
+    /** Returns the voters that responded. */
     Set<NodeId> aliveVoters() {
         Set<NodeId> alive = new HashSet<>();
         answers.forEach((id, answer) -> {
@@ -144,9 +148,9 @@ final class RemainingNodes implements AutoCloseable {
     }
 
     /**
-     * Looks whether any of them has more than {@code chosen}.
+     * Verifies that no running member has more committed transactions than {@code chosen}.
      *
-     * @throws RecoveryException naming it
+     * @throws RecoveryException if such a member exists; the message names it
      */
     void checkNoneKnowsMore(Survivor chosen) {
         Optional<Map.Entry<NodeId, Answer>> better = answers.entrySet().stream()

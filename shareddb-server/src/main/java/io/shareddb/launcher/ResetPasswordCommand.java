@@ -22,7 +22,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code shareddb account reset-password}. */
+/**
+ * The {@code shareddb account reset-password} command, which sets a new password through the data directory of a
+ * running node.
+ */
 @Command(
         name = "reset-password",
         description = {

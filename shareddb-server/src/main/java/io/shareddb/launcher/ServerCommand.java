@@ -26,7 +26,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code shareddb server}: one node in this process. */
+/** The {@code shareddb server} command, which runs one node in this process. */
 @Command(
         name = "server",
         description = {
@@ -74,7 +74,7 @@ final class ServerCommand implements Callable<Integer> {
                     int code = exitCode.join();
                     LoggingSetup.close();
                     if (signalled) {
-                        // The JVM would exit with 143, which Docker, Kubernetes and systemd take for a failure.
+                        // The JVM would exit with code 143, which Docker, Kubernetes and systemd treat as a failure.
                         Runtime.getRuntime().halt(code);
                     }
                 },
@@ -113,7 +113,11 @@ final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    /** Runs a node until it fails or is to stop. @return why it failed; empty: it was to stop */
+    /**
+     * Runs a node until it fails or a stop is requested.
+     *
+     * @return the cause of the failure, or empty if a stop was requested
+     */
     private static Optional<Throwable> run(NodeConfig config, CompletableFuture<Void> ending) throws IOException {
         try (SharedDbNode node = SharedDbNode.start(config)) {
             node.onChange(now -> LoggingSetup.setLevel(now.logging()));
@@ -131,8 +135,8 @@ final class ServerCommand implements Callable<Integer> {
     }
 
     /**
-     * Limits the JVM's cache of host names, and must run before the first lookup. A restarted pod or container keeps
-     * its name and gets a new address, which the default cache would hide from its peers for 30 seconds.
+     * Shortens the JVM's DNS cache. This method must run before the first lookup. A restarted pod or container keeps
+     * its name but gets a new address, which the default cache would hide from its peers for 30 seconds.
      */
     private static void shortenDnsCache() {
         Security.setProperty("networkaddress.cache.ttl", "2");

@@ -7,7 +7,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** Offers the settings as options. Secrets have no option, because every user of the machine can see a command line. */
+/**
+ * Exposes the settings as command-line options. Secrets have no option, because every user of the machine can see a
+ * command line.
+ */
 final class SettingOptions {
     private SettingOptions() {}
 

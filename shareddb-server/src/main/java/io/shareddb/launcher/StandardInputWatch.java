@@ -3,11 +3,11 @@ package io.shareddb.launcher;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Notices the end of standard input, which a parent process holds open while it lives. Stateless. */
+/** Detects the end of standard input, which a parent process keeps open for as long as it runs. Stateless. */
 final class StandardInputWatch {
     private StandardInputWatch() {}
 
-    /** Calls {@code ended} once, on a thread of its own. */
+    /** Starts a daemon thread that calls {@code ended} once when standard input is closed. */
     static void start(Runnable ended) {
         Thread thread = new Thread(
                 () -> {
@@ -23,10 +23,10 @@ final class StandardInputWatch {
         byte[] buffer = new byte[64];
         try {
             while (in.read(buffer) >= 0) {
-                // what a parent writes means nothing
+                // Discard any input from the parent.
             }
         } catch (IOException e) {
-            // a broken pipe is an end, too
+            // Treat a broken pipe as the end of the input.
         }
     }
 }

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Waits until every node of a cluster is ready, and says what each one is doing. One thread. */
+/** Waits until every node of a cluster is ready, and prints each node's progress. Not thread-safe. */
 final class StartProgress {
     private static final Duration POLL = Duration.ofMillis(250);
-    /** Runs of one operator after which a start has failed. */
+    /** The number of consecutive exits of one operator after which the start fails. */
     private static final int ATTEMPTS = 3;
 
     private final List<NodePlan> nodes;
@@ -31,10 +31,10 @@ final class StartProgress {
     }
 
     /**
-     * Waits.
+     * Blocks until all nodes are ready and one of them is the leader.
      *
-     * @return the cluster once all are ready and one leads
-     * @throws CommandException if that has not come to pass within {@code timeout}, or an operator ends again and again
+     * @return the cluster status
+     * @throws CommandException if the cluster is not ready within {@code timeout}, or if an operator exits repeatedly
      */
     JsonNode await(Supervisor supervisor, Duration timeout) throws InterruptedException {
         long started = System.nanoTime();
@@ -57,7 +57,7 @@ final class StartProgress {
         Optional<JsonNode> view = Optional.empty();
         for (NodePlan node : nodes) {
             Optional<JsonNode> seen = probe.cluster(node.url());
-            // Only a running cluster can reset a password, so one that locks its clients out has started, too.
+            // A password reset needs a running cluster, so a cluster that locks out its clients also counts as started.
             boolean lockedOut = seen.filter(
                             cluster -> cluster.at("/health/sentence").asText().contains(NodeStatus.LOCKED_OUT))
                     .isPresent();
@@ -71,7 +71,7 @@ final class StartProgress {
         return complete ? view : Optional.empty();
     }
 
-    /** The node that was asked last has heard by now that the others are ready, too. */
+    /** Returns whether this status, which comes from the last node polled, already shows all nodes as ready. */
     private boolean whole(JsonNode cluster) {
         List<String> states = cluster.findValuesAsText("state");
         return states.size() >= nodes.size()

@@ -30,15 +30,15 @@ final class Supervisor {
         made.setDaemon(true);
         return made;
     });
-    private final Map<OperatorProcess, Run> runs = new HashMap<>(); // supervisor thread only
+    private final Map<OperatorProcess, Run> runs = new HashMap<>(); // Accessed by the supervisor thread only.
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile boolean stopping;
 
     /**
-     * The present run of an operator.
+     * The current run of an operator.
      *
-     * @param startedNanos when, of the monotonic clock
-     * @param failures how many runs in a row ended soon
+     * @param startedNanos the start time according to {@link System#nanoTime}
+     * @param failures the number of consecutive runs that exited early
      */
     private record Run(long startedNanos, int failures) {}
 
@@ -89,17 +89,20 @@ final class Supervisor {
         return code > 128 ? "killed by signal " + (code - 128) : "exit code " + code;
     }
 
-    /** Whether an operator has exited {@code attempts} times in a row. */
+    /** Returns whether any operator has exited {@code attempts} times in a row. */
     boolean keepsFailing(int attempts) throws InterruptedException {
         try {
             return thread.submit(() -> runs.values().stream().anyMatch(run -> run.failures() >= attempts))
                     .get();
         } catch (java.util.concurrent.ExecutionException | java.util.concurrent.RejectedExecutionException e) {
-            return false; // stopping
+            return false; // The supervisor is stopping.
         }
     }
 
-    /** Stops followers side by side, then the leader; nothing of the cluster runs afterwards. Blocks; idempotent. */
+    /**
+     * Stops the followers in parallel, and then the leader. Blocks until no process of the cluster is running.
+     * Idempotent.
+     */
     void stop() throws InterruptedException {
         boolean first;
         synchronized (this) {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code shareddb up}: a whole cluster on this machine. */
+/** The {@code shareddb up} command, which runs a complete cluster on this machine. */
 @Command(
         name = "up",
         description = {
@@ -159,7 +159,9 @@ final class UpCommand implements Callable<Integer> {
         }
     }
 
-    /** Fails before any node starts if the machine has no engine, and reports the use of an installed one. */
+    /**
+     * Fails before any node starts if the machine has no engine. Prints a notice if an installed engine will be used.
+     */
     private void checkEngine(EngineConfig config, Terminal terminal) {
         if (config.binary().isEmpty() && config.external().isEmpty()) {
             LoggingSetup.apply(new LoggingConfig(Optional.empty(), "ERROR", false));
@@ -213,7 +215,10 @@ final class UpCommand implements Callable<Integer> {
         return settings;
     }
 
-    /** After a kill of {@code up} its operators stop by themselves, which takes a moment. */
+    /**
+     * Waits for the operators of an earlier start to exit. They stop by themselves when {@code up} is killed, but need
+     * some time to do so.
+     */
     private static void awaitEarlierOperators(List<NodePlan> nodes, Terminal terminal) throws InterruptedException {
         long began = System.nanoTime();
         List<String> live = Preflight.liveOperators(nodes);
@@ -258,7 +263,7 @@ final class UpCommand implements Callable<Integer> {
                     + plan.directory().resolve("password") + "')\"");
             terminal.print("That file contains the initial password. If you changed the password and lost it, run:"
                     + " shareddb account reset-password --dir '" + plan.directory() + "'");
-            new CountDownLatch(1).await(); // until a signal ends this process
+            new CountDownLatch(1).await(); // Block until a signal terminates this process.
         } catch (CommandException e) {
             supervisor.stop();
             throw e;

@@ -1,5 +1,7 @@
-/** The command line. Start at {@link io.shareddb.launcher.Main}. Only this package ends the process, writes to
- * the terminal or configures the logging back end. */
+/**
+ * The command-line entry point. Start at {@link io.shareddb.launcher.Main}. Only this package exits the process, writes
+ * to the terminal or configures the logging backend.
+ */
 @NullMarked
 package io.shareddb.launcher;
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Generates {@code docs/reference/cli.md} from the model of the commands. */
+/** Generates {@code docs/reference/cli.md} from the command definitions. */
 class CliReferenceTest {
     private static final Set<String> SETTING_FLAGS =
             Arrays.stream(Setting.values()).map(Setting::flag).collect(Collectors.toSet());
@@ -48,7 +48,7 @@ class CliReferenceTest {
         return Objects.requireNonNull(shareddb.getSubcommands().get(name));
     }
 
-    /** Returns the commands of {@code section} that do something, which excludes the nouns. */
+    /** Returns the executable commands of {@code section}, without the command groups. */
     private Stream<CommandSpec> commands(HelpLayout.Section section) {
         return section.commands().stream()
                 .flatMap(name -> CommandLineTest.tree(command(name)))
@@ -124,7 +124,10 @@ class CliReferenceTest {
         return text.toString();
     }
 
-    /** The connection options form the only group of options. */
+    /**
+     * Returns whether {@code argument} is {@code --output} or a connection option. The connection options are the only
+     * option group.
+     */
     private static boolean isCommon(ArgSpec argument) {
         return argument.group() != null
                 || (argument instanceof OptionSpec option

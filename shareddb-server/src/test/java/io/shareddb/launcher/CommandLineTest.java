@@ -24,7 +24,7 @@ class CommandLineTest {
     @TempDir
     Path directory;
 
-    /** What a command wrote, and how it ended. */
+    /** The exit code and the output of a command. */
     record Outcome(int exitCode, String out, String err) {}
 
     static Outcome run(String... arguments) {

@@ -18,9 +18,10 @@ final class GeneratedPage {
     private GeneratedPage() {}
 
     /**
-     * Compares the committed page with the generated text. With {@code -Dshareddb.docs.write=true}, writes it first.
+     * Asserts that the committed page equals the generated text. With {@code -Dshareddb.docs.write=true}, this method
+     * writes the page first.
      *
-     * @param parts the text for each placeholder of the template, by the name between its double braces
+     * @param parts the text for each placeholder of the template, keyed by the name between its double braces
      */
     static void verify(String name, Class<?> test, Map<String, String> parts) throws IOException {
         String command = "mvn test -pl shareddb-server -am -Dtest=" + test.getSimpleName()

@@ -161,7 +161,7 @@ class ManagementCommandsTest {
         assertThat(outcome.err()).contains("the result is incomplete");
     }
 
-    /** The web UI shows these commands; see endpoints.js. */
+    /** The web UI displays these commands; see {@code endpoints.js}. */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -56,11 +56,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** One of three nodes is stopped, as {@code up} leaves it; one of the others runs, or does not. */
+/**
+ * Tests {@code cluster recover} on a stopped node of a three-node cluster, in the directory layout of {@code up}. Some
+ * tests also run a second node.
+ */
 class RecoverCommandTest {
     private static final NodeId OTHER = new NodeId("node2-00000000000b");
     private static final NodeId GONE = new NodeId("node3-00000000000c");
-    private static final int NOBODY = 1; // a port
+    private static final int NOBODY = 1; // No process listens on this port.
 
     @TempDir
     Path cluster;
@@ -80,11 +83,15 @@ class RecoverCommandTest {
             server.close();
         }
         LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
-        logging.reset(); // the command has set it up for itself
+        logging.reset(); // The command has reconfigured logging.
         new ContextInitializer(logging).autoConfig();
     }
 
-    /** @param port where the cluster API of the second node is */
+    /**
+     * Creates the data directory of the surviving node and returns the cluster's membership.
+     *
+     * @param port the cluster port of the second node
+     */
     private Membership survivor(int port) throws IOException {
         FileStateStore store = new FileStateStore(directory);
         LocalNode local = LocalNode.open(store, "node1");
@@ -109,7 +116,11 @@ class RecoverCommandTest {
         return new Member(id, name, "127.0.0.1", 3307, port, 8008);
     }
 
-    /** The second node, which runs and knows the others by {@code secret}. @return its port */
+    /**
+     * Starts the second node, which authenticates its peers with {@code secret}.
+     *
+     * @return the cluster port of the node
+     */
     private int runs(String secret) throws IOException {
         NodeConfig config = NodeConfig.read(
                 Map.of("DB_INIT_PASS", "any", "CLUSTER_SECRET", secret, "CLUSTER_NAME", "shop", "CLUSTER_SIZE", "1"),
@@ -233,7 +244,7 @@ class RecoverCommandTest {
         assertThat(directory).doesNotExist();
     }
 
-    /** Tells how it does, and nothing else. */
+    /** A cluster service that supports only status reports. */
     private final class Reports implements ClusterService {
         @Override
         public PeerReport report() {

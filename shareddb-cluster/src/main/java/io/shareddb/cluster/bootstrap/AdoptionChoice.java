@@ -20,12 +20,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose database a new cluster begins with: that of the one node whose engine holds data, or the one that is named.
- * Data are never given up for another node's unless that is named.
+ * The choice of the database with which a new cluster starts. The cluster adopts the only engine that holds data, or
+ * the engine of the node named in {@code ADOPT}. A node's data is never replaced unless {@code ADOPT} names the node
+ * whose data replaces it.
  *
- * @param adopted empty: the cluster begins empty
- * @param problem why it cannot be decided; empty when it can
- * @param conflict several engines hold data, and none is named: they should be compared
+ * @param adopted the node whose database is adopted, or empty if the cluster starts without data
+ * @param problem the reason why no choice is possible, or an empty string if a choice was made
+ * @param conflict whether several engines hold data and none is named, so that they should be compared
  * @param replaces the ids of the clusters to which the engines belonged; see {@link Reformation}
  */
 record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict, List<String> replaces) {
@@ -34,10 +35,10 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
     }
 
     /**
-     * A node that is to be a member.
+     * A prospective member of the new cluster.
      *
-     * @param engine what it has; null: not known yet
-     * @param adopt the name that it was told; empty: none
+     * @param engine the result of examining the node's engine, or null if it is not known yet
+     * @param adopt the node's {@code ADOPT} setting, or an empty string if it is not set
      */
     record Candidate(Member member, @Nullable FoundEngine engine, String adopt) {
         boolean holdsData() {
@@ -53,13 +54,14 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
         }
 
         /**
-         * Whether this node may agree to {@code plan}: data are given up only for those of the node that it was told.
+         * Checks that this node may accept {@code plan}. A node discards its data only in favor of the node named in
+         * its {@code ADOPT} setting.
          */
         void check(Membership plan) {
             if (previous()
                     .filter(owner -> plan.replaces().contains(owner.cluster()))
                     .isPresent()) {
-                return; // the proposer has applied the rules of Reformation
+                return; // The proposer has applied the rules for re-forming a cluster.
             }
             String adopted = Optional.ofNullable(plan.adopted())
                     .flatMap(plan::member)
@@ -85,7 +87,11 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
         }
     }
 
-    /** @param peers all that were seen; those that have agreed to something do not count */
+    /**
+     * Chooses among this node and its peers.
+     *
+     * @param peers all discovered peers; a peer that has already accepted a plan is ignored
+     */
     static AdoptionChoice of(Candidate own, Collection<PeerReport> peers) {
         List<Candidate> candidates = new ArrayList<>(List.of(own));
         for (PeerReport peer : peers) {
@@ -94,7 +100,8 @@ record AdoptionChoice(Optional<NodeId> adopted, String problem, boolean conflict
                         new Candidate(peer.member(), peer.found(), Objects.requireNonNullElse(peer.adopt(), "")));
             }
         }
-        candidates.sort(Comparator.comparing(each -> each.member().name())); // all nodes say the same
+        // Sorting makes all nodes report the same message.
+        candidates.sort(Comparator.comparing(each -> each.member().name()));
         return of(candidates);
     }
 

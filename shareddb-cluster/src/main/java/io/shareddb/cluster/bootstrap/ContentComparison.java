@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Says what several engines hold and in what they differ: databases and definitions by name, rows by count and
- * checksum. Stateless.
+ * Describes the content of several engines and their differences. Databases and schema objects are compared by name,
+ * rows by count and checksum. Stateless.
  */
 final class ContentComparison {
     private static final int MAX_DIFFERENCES = 20;
@@ -24,7 +24,11 @@ final class ContentComparison {
 
     private ContentComparison() {}
 
-    /** @param engines by name of the node, in the order in which they are to be named */
+    /**
+     * Returns a human-readable summary of each engine, followed by the differences or the progress of the comparison.
+     *
+     * @param engines the engines by node name, in the order in which they are to be listed
+     */
     static String describe(Map<String, FoundEngine> engines) {
         List<String> summaries = new ArrayList<>();
         engines.forEach((node, engine) -> summaries.add(node + " ("
@@ -59,7 +63,7 @@ final class ContentComparison {
     private static String compared(Map<String, ContentDigest> digests) {
         List<String> differences = new ArrayList<>();
         Set<String> unread = new TreeSet<>();
-        Set<String> elsewhere = new TreeSet<>(); // what is in a database that some do not have goes without saying
+        Set<String> elsewhere = new TreeSet<>(); // Databases missing on some nodes; their objects are not listed.
         for (String name : names(digests)) {
             if (elsewhere.stream().anyMatch(database -> isIn(name, database))) {
                 continue;

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All engines of a cluster are of one product and series, so that each can follow and copy any other: a cluster does
- * not choose its leaders by their engines' age. Patches may differ, which is how they are brought up to date one by
- * one. Stateless.
+ * Checks that all engines of a cluster have the same product and series. Each engine must be able to follow and reseed
+ * from any other, because the cluster does not elect its leader by engine version. Patch versions may differ, which
+ * allows rolling updates. Stateless.
  */
 public final class EngineSeries {
     private EngineSeries() {}
 
-    /** Why those that are known do not fit together; empty if they do. */
+    /** Returns why the engines examined so far are incompatible, or empty if they are compatible. */
     static Optional<String> problem(List<Candidate> candidates) {
         List<EngineKind> kinds =
                 candidates.stream().flatMap(each -> each.kind().stream()).toList();
@@ -31,7 +31,7 @@ public final class EngineSeries {
                 + kinds.get(0).series() + ", on all nodes)");
     }
 
-    /** Why an engine cannot join; empty if it can. */
+    /** Returns why the {@code joining} engine cannot join the cluster, or empty if it can. */
     public static Optional<String> problem(EngineKind cluster, EngineKind joining) {
         return cluster.fits(joining)
                 ? Optional.empty()

@@ -29,19 +29,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes fresh nodes one cluster, and exactly one, whenever any of them stops and comes back. A fresh node that finds a
- * cluster which formed without it asks to be taken in ({@link Joining}).
+ * Forms exactly one cluster from new nodes, even if any of them crashes and restarts. A new node that finds an existing
+ * cluster requests admission instead; see {@link Joining}.
  *
  * <ol>
- *   <li>Each node has its id on disk before it talks to anybody.
- *   <li>When as many fresh nodes as configured see each other, the one with the lowest id writes a plan (cluster id and
- *       members) to its disk, which is its own agreement, and proposes it to the others.
- *   <li>A node agrees to one plan in its life, and has it on disk before it says so.
- *   <li>The cluster is formed when <em>all</em> members have agreed; each sees that for itself, so nobody is needed for
- *       the last step. Only then do logs start, so no two clusters can share a node.
+ *   <li>Each node persists its id before it contacts a peer.
+ *   <li>When the configured number of new nodes can reach each other, the node with the lowest id persists a plan
+ *       (cluster id and members). It thereby accepts the plan, and then proposes it to its peers.
+ *   <li>A node accepts only one plan, ever, and persists it before it responds.
+ *   <li>The cluster is formed when <em>all</em> members have accepted the plan. Each member detects this by itself, so
+ *       the last step needs no coordinator. Raft logs start only then, so no two clusters can share a node.
  * </ol>
  *
- * <p>{@link #look} and {@link #form} are for one thread; {@link #agree} is thread-safe.
+ * <p>{@link #look} and {@link #form} must be called from a single thread; {@link #agree} is thread-safe.
  */
 public final class Formation {
     private static final Logger log = LoggerFactory.getLogger(Formation.class);
@@ -57,14 +57,14 @@ public final class Formation {
     private final PeerScan around;
 
     /**
-     * Prepares; nobody is asked yet.
+     * Creates the bootstrap procedure without contacting any peer.
      *
-     * @param own this node as the others are to reach it
-     * @param newClusterId makes a random id
-     * @param engine this node's
-     * @param operations asks to be taken in where a cluster is there already
-     * @param store remembers where its members are
-     * @param beginning makes the log of a node that joins begin where the others' does
+     * @param own this node, with its advertised addresses
+     * @param newClusterId generates a random cluster id
+     * @param engine this node's engine
+     * @param operations the client for join requests to an existing cluster
+     * @param store persists the addresses of the members
+     * @param beginning sets the start of the Raft log when this node joins an existing cluster
      */
     public Formation(
             LocalNode local,
@@ -88,10 +88,10 @@ public final class Formation {
     }
 
     /**
-     * Looks around until this node is a member; at once if it already was.
+     * Polls the peers until this node is a member. Returns immediately if it already is one.
      *
-     * @param waits hears what it waits for, at each look
-     * @throws FormationException if it cannot become one without help
+     * @param waits receives the reason for waiting after each poll
+     * @throws FormationException if this node cannot become a member without manual intervention
      */
     public Membership form(Consumer<String> waits) throws InterruptedException {
         CountDownLatch never = new CountDownLatch(1);
@@ -117,10 +117,10 @@ public final class Formation {
     }
 
     /**
-     * Answers a proposal.
+     * Handles a peer's proposal.
      *
-     * @return what this node has agreed to: {@code plan}, or an earlier one that it is bound by
-     * @throws IllegalArgumentException if the plan is not for this node or not what it was configured for
+     * @return the plan that this node has accepted: {@code plan}, or an earlier one that still binds it
+     * @throws IllegalArgumentException if the plan does not include this node or contradicts its configuration
      */
     public Membership agree(Membership plan) {
         if (!plan.clusterName().equals(config.clusterName())) {
@@ -141,7 +141,7 @@ public final class Formation {
         return agreed;
     }
 
-    /** Asks everybody in sight once and takes the step that follows; blocks for as long as the slowest answer takes. */
+    /** Queries all discovered peers once and performs the next step. Blocks until the slowest peer has responded. */
     public FormationStep look() {
         Optional<Membership> formed = local.formed();
         if (formed.isPresent()) {
@@ -155,7 +155,7 @@ public final class Formation {
         return agreed.isPresent() ? complete(agreed.get(), peers) : begin(peers);
     }
 
-    /** Nothing agreed to yet: propose if it is on this node to do so. */
+    /** Performs the next step for a node that has not accepted a plan. Proposes one if it is this node's turn. */
     private FormationStep begin(Map<NodeId, PeerReport> peers) {
         List<PeerReport> without = new ArrayList<>();
         for (PeerReport peer : peers.values()) {
@@ -181,7 +181,8 @@ public final class Formation {
         }
         for (PeerReport peer : peers.values()) {
             Membership plan = peer.agreed();
-            if (plan != null && plan.member(own.id()).isPresent()) { // its proposer may be down: any member can tell
+            // The proposer may be down, so take the plan from any member.
+            if (plan != null && plan.member(own.id()).isPresent()) {
                 try {
                     return complete(agree(plan), peers);
                 } catch (IllegalArgumentException e) {
@@ -233,7 +234,7 @@ public final class Formation {
         return complete(plan, peers);
     }
 
-    /** Its log is lost: it belongs to that cluster, and waits for as long as that cannot take it in. */
+    /** Rejoins the cluster after this node has lost its Raft log. Waits for as long as that cluster cannot admit it. */
     private FormationStep comeBack(Membership cluster, Map<NodeId, PeerReport> peers) {
         List<Member> members = new ArrayList<>();
         for (PeerReport peer : peers.values()) {
@@ -248,10 +249,13 @@ public final class Formation {
         return members.isEmpty()
                 ? new FormationStep.Waiting("waiting for a member of " + cluster.clusterName()
                         + ", to rejoin as a new node" + why + around.problemText())
-                : joining.join(members, false); // its engine is as it was
+                : joining.join(members, false); // The engine still holds its data.
     }
 
-    /** Whatever the engine holds would be replaced: so it must hold nothing. */
+    /**
+     * Joins an existing cluster. Joining replaces the engine's data, so the engine must be empty or have a previous
+     * owner.
+     */
     private FormationStep join(List<PeerReport> peers) {
         List<Member> members = peers.stream().map(PeerReport::member).toList();
         Optional<FoundEngine> held = engine.found();
@@ -270,7 +274,9 @@ public final class Formation {
                         + " (start it with an empty engine)");
     }
 
-    /** Joins in place of the engine's previous owner, through the peers whose cluster may have the engine. */
+    /**
+     * Joins in place of the engine's previous owner, using only peers whose cluster is allowed to take over the engine.
+     */
     private FormationStep rejoin(PreviousOwner previous, List<PeerReport> peers) {
         List<Member> members = new ArrayList<>();
         String problem = "";
@@ -293,7 +299,7 @@ public final class Formation {
         return new AdoptionChoice.Candidate(own, engine.found().orElse(null), config.adopt());
     }
 
-    /** A plan is agreed to: formed as soon as everybody else has agreed as well. */
+    /** Completes an accepted plan. The cluster is formed as soon as all other members have accepted it too. */
     private FormationStep complete(Membership plan, Map<NodeId, PeerReport> peers) {
         List<String> missing = new ArrayList<>();
         boolean formedElsewhere = false;
@@ -325,7 +331,11 @@ public final class Formation {
         return new FormationStep.Formed(plan);
     }
 
-    /** Proposes and waits for the answer. @return what the peer has agreed to, null when that is not known */
+    /**
+     * Proposes the plan to a member and waits for the response.
+     *
+     * @return the plan that the peer has accepted, or null if the request failed
+     */
     private @Nullable Membership propose(Member member, Membership plan) {
         try {
             return client.propose(member.api(), plan).toCompletableFuture().join();

@@ -3,13 +3,13 @@ package io.shareddb.cluster.bootstrap;
 import java.time.Duration;
 
 /**
- * What the nodes of one cluster are told alike.
+ * The bootstrap settings, which must be the same on all nodes of a cluster.
  *
- * @param clusterName a guard against mixing clusters up
- * @param clusterSize how many fresh nodes form the cluster, 1 to 9
- * @param period between two looks around
- * @param adopt name of the node whose database the cluster begins with; empty: the only one that holds data, if there
- *     is one
+ * @param clusterName the name that keeps nodes of different clusters apart
+ * @param clusterSize the number of new nodes that form the cluster, 1 to 9
+ * @param period the interval between two polls of the peers
+ * @param adopt the name of the node whose database the cluster starts with; if empty, the only node that holds data, if
+ *     any
  */
 public record FormationConfig(String clusterName, int clusterSize, Duration period, String adopt) {
     public FormationConfig {

@@ -1,6 +1,9 @@
 package io.shareddb.cluster.bootstrap;
 
-/** This node cannot become part of a cluster without help; the message says what was found and what to do. */
+/**
+ * Thrown when this node cannot become a cluster member without manual intervention. The message states the problem and
+ * the remedy.
+ */
 public final class FormationException extends RuntimeException {
     public FormationException(String message) {
         super(message);

@@ -2,26 +2,26 @@ package io.shareddb.cluster.bootstrap;
 
 import io.shareddb.cluster.member.Membership;
 
-/** How far the formation is after one look around. */
+/** The state of the bootstrap after one poll of the peers. */
 public sealed interface FormationStep {
     /**
-     * Not yet.
+     * This node is not a member yet.
      *
-     * @param reason for people: who or what is missing
+     * @param reason a human-readable description of what is missing
      */
     record Waiting(String reason) implements FormationStep {}
 
     /**
      * This node is a member.
      *
-     * @param membership the same on all members
+     * @param membership the initial membership, which is the same on all members
      */
     record Formed(Membership membership) implements FormationStep {}
 
     /**
-     * It cannot become one.
+     * This node cannot become a member.
      *
-     * @param reason what was found and what to do
+     * @param reason the problem and the remedy
      */
     record Refused(String reason) implements FormationStep {}
 }

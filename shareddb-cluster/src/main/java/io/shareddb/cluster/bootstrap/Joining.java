@@ -16,9 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A fresh node becomes a member of a cluster that formed without it, or of one that knew it under another id before it
- * lost its disk. May stop and be repeated at any point: the leader takes the same id in once, and the node starts its
- * log only when it has on disk where it belongs. One thread.
+ * Joins a new node to an existing cluster. The cluster either formed without the node, or knew it under another id
+ * before the node lost its disk. Not thread-safe.
+ *
+ * <p>Joining can be interrupted and retried at any point. The leader admits the same id only once, and the node starts
+ * its Raft log only after it has persisted its membership.
  */
 final class Joining {
     private static final Logger log = LoggerFactory.getLogger(Joining.class);
@@ -46,9 +48,9 @@ final class Joining {
     }
 
     /**
-     * Asks each until one can tell; blocks for as long as that takes.
+     * Sends a join request to each member in turn until one succeeds. Blocks while waiting for the responses.
      *
-     * @param empty this node's engine holds nothing
+     * @param empty whether this node's engine holds no data
      */
     FormationStep join(List<Member> members, boolean empty) {
         List<String> problems = new ArrayList<>();

@@ -3,9 +3,9 @@ package io.shareddb.cluster.bootstrap;
 import io.shareddb.log.LogStart;
 import java.io.IOException;
 
-/** Makes this node's log, which has not been started, begin somewhere else than at its first entry. */
+/** Initializes this node's Raft log, before it is started, so that it begins after index 1. */
 @FunctionalInterface
 public interface LogBeginning {
-    /** It is on disk when this returns. Can be repeated. */
+    /** Makes the log begin at {@code start}. The change is durable when this method returns. Idempotent. */
     void at(LogStart start) throws IOException;
 }

@@ -3,11 +3,14 @@ package io.shareddb.cluster.bootstrap;
 import io.shareddb.engine.FoundEngine;
 import java.util.Optional;
 
-/** The engine of a node that is in no cluster yet. Thread-safe. */
+/** The engine of a node that is not a cluster member yet. Thread-safe. */
 public interface OwnEngine {
-    /** What it was at the last look; empty while that is not known. */
+    /** Returns the result of the last examination of the engine, or empty if there is none yet. */
     Optional<FoundEngine> found();
 
-    /** Begins to read what it holds, because another node's engine holds data as well; at once. Can be repeated. */
+    /**
+     * Starts computing a digest of the engine's data, because another node's engine also holds data. Returns
+     * immediately. Idempotent.
+     */
     void compare();
 }

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks all nodes that may be there who they are. One thread. */
+/** Requests a report from every address at which a peer may be running. Not thread-safe. */
 final class PeerScan {
     private static final Logger log = LoggerFactory.getLogger(PeerScan.class);
 
@@ -31,7 +31,7 @@ final class PeerScan {
     private final Discovery discovery;
     private final PeerClient client;
     private final StateStore store;
-    private final Map<PeerAddress, String> problems = new LinkedHashMap<>(); // of the last look
+    private final Map<PeerAddress, String> problems = new LinkedHashMap<>(); // From the last scan.
     private final Set<String> reported = new LinkedHashSet<>();
 
     PeerScan(
@@ -44,7 +44,7 @@ final class PeerScan {
         this.store = store;
     }
 
-    /** Everybody who answered, by id, without this node itself and without strangers. */
+    /** Returns the reports of all responding peers by id, excluding this node and nodes of other clusters. */
     Map<NodeId, PeerReport> reports() {
         Set<PeerAddress> addresses = new LinkedHashSet<>(discovery.addresses());
         local.agreed().ifPresent(plan -> plan.members().forEach(member -> addresses.add(member.api())));
@@ -84,7 +84,7 @@ final class PeerScan {
         return reports;
     }
 
-    /** Remembers why a peer is of no help; says it in the log once unless it is merely not there yet. */
+    /** Records why a peer is unusable. Logs the problem once, unless the peer is merely unreachable. */
     void note(PeerAddress address, Throwable problem) {
         String text = String.valueOf(problem.getMessage());
         problems.put(address, text);
@@ -94,7 +94,7 @@ final class PeerScan {
         }
     }
 
-    /** Why some did not count, to be appended to a reason; empty when all did. */
+    /** Returns a message suffix that lists the unusable peers, or an empty string if there are none. */
     String problemText() {
         return problems.isEmpty() ? "" : "; unusable peers: " + problems;
     }

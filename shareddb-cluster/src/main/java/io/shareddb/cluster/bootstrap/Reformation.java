@@ -39,7 +39,7 @@ final class Reformation {
         }
     }
 
-    /** Chooses the engine from which the cluster forms again. At least one candidate has a previous owner. */
+    /** Chooses the engine from which the cluster forms again. At least one candidate must have a previous owner. */
     static AdoptionChoice choose(List<Candidate> candidates, String adopt) {
         List<Orphan> orphans = candidates.stream()
                 .flatMap(each -> each.previous().map(previous -> new Orphan(each.member(), previous)).stream())
@@ -87,7 +87,10 @@ final class Reformation {
                 + " on all nodes: the cluster then keeps the data of that engine and reseeds the other engines");
     }
 
-    /** On a tie, a killed leader wins: MySQL does not report the commits that still wait for an acknowledgement. */
+    /**
+     * Returns the engine that has all transactions of the other engines, if any. On a tie, a killed leader wins,
+     * because MySQL does not report commits that still wait for an acknowledgement.
+     */
     private static Optional<Orphan> mostAdvanced(List<Orphan> orphans) {
         return orphans.stream()
                 .filter(one -> orphans.stream().allMatch(other -> one.previous()
@@ -96,7 +99,7 @@ final class Reformation {
                 .max(Comparator.comparing(each -> each.previous().writable()));
     }
 
-    /** Returns why the engines may not be the whole of one cluster. */
+    /** Returns why the engines may not be the complete set of one cluster, or empty if they are. */
     private static Optional<String> doubt(List<Orphan> orphans, Set<String> present, List<String> clusters) {
         if (clusters.size() > 1) {
             return Optional.of("the engines come from different clusters");

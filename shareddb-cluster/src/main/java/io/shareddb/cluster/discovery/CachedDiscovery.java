@@ -9,16 +9,16 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks a directory now and then, and goes by its last answer in between and while it does not answer. Thread-safe. */
+/** Caches the result of a directory lookup. The last result also stays in use while lookups fail. Thread-safe. */
 public final class CachedDiscovery implements Discovery {
     private static final Logger log = LoggerFactory.getLogger(CachedDiscovery.class);
 
     /** A directory of nodes. */
     public interface Directory {
-        /** Asks; blocks for some seconds at most. */
+        /** Looks up the addresses of the nodes. Blocks for a few seconds at most. */
         Set<PeerAddress> ask() throws IOException, InterruptedException;
 
-        /** For logs. */
+        /** Returns a description for log messages. */
         String describe();
     }
 
@@ -31,10 +31,10 @@ public final class CachedDiscovery implements Discovery {
     private boolean asked; // guarded by this
 
     /**
-     * Prepares; nobody is asked yet.
+     * Creates the cache without performing a lookup.
      *
-     * @param keep how long an answer, or none, is gone by
-     * @param nanoTime monotonic, nanoseconds
+     * @param keep the time after a successful or failed lookup until the next one
+     * @param nanoTime a monotonic clock, in nanoseconds
      */
     public CachedDiscovery(Directory directory, Duration keep, LongSupplier nanoTime) {
         this.directory = directory;

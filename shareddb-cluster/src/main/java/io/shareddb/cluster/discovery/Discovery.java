@@ -3,12 +3,14 @@ package io.shareddb.cluster.discovery;
 import io.shareddb.cluster.member.PeerAddress;
 import java.util.Set;
 
-/** Finds addresses where nodes may be. Thread-safe. */
+/** Finds the addresses at which nodes may be running. Thread-safe. */
 @FunctionalInterface
 public interface Discovery {
     /**
-     * Where to look now. May hold this node itself, strangers and addresses where nobody answers. May block for some
-     * seconds; never fails: what cannot be found is left out.
+     * Returns the current candidate addresses. They may include this node, nodes of other clusters and unreachable
+     * addresses.
+     *
+     * <p>This method may block for a few seconds. It never fails, but omits addresses that cannot be resolved.
      */
     Set<PeerAddress> addresses();
 }

@@ -7,14 +7,14 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * A name with an address record for each node, such as that of a headless service. Thread-safe.
+ * A DNS name with one address record per node, such as the name of a headless service. Thread-safe.
  *
- * @param name as the resolver takes it
- * @param port of the cluster API on all nodes
- * @param resolver asks
+ * @param name the name to pass to the resolver
+ * @param port the port of the cluster API on all nodes
+ * @param resolver performs the DNS lookup
  */
 public record DnsDirectory(String name, int port, Resolver resolver) implements CachedDiscovery.Directory {
-    /** Looks a name up. */
+    /** Resolves a DNS name. */
     @FunctionalInterface
     public interface Resolver {
         InetAddress[] resolve(String name) throws IOException;

@@ -23,10 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The machines on which instances of a FluxOS application run, as its API tells. Asked for every minute; what was heard
- * last stays when there is no answer. Thread-safe; asks on a thread of its own.
+ * Polls the FluxOS API for the machines that run instances of an application. The API is polled every minute on a
+ * dedicated thread, and the last result is kept if a request fails. Thread-safe.
  *
- * <pre>GET /apps/location/NAME → {"status":"success","data":[{"ip":"203.0.113.7:16137", …}, …]}</pre>
+ * <pre>
+ * GET /apps/location/NAME → {"status":"success","data":[{"ip":"203.0.113.7:16137", …}, …]}
+ * </pre>
  */
 public final class FluxInstances implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FluxInstances.class);
@@ -37,7 +39,7 @@ public final class FluxInstances implements AutoCloseable {
     private final URI location;
     private final ScheduledThreadPoolExecutor executor;
     private volatile Set<InetAddress> known = Set.of();
-    private @Nullable String problem; // executor's thread only
+    private @Nullable String problem; // Executor thread only.
 
     private FluxInstances(URI location) {
         this.location = location;
@@ -45,11 +47,11 @@ public final class FluxInstances implements AutoCloseable {
     }
 
     /**
-     * Begins to ask.
+     * Creates an instance and starts polling.
      *
-     * @param api such as {@code https://api.runonflux.io}
-     * @param application letters, digits, {@code -}, {@code _} and {@code .}
-     * @param period from one answer to the next question
+     * @param api the base URI, such as {@code https://api.runonflux.io}
+     * @param application the application name, consisting of letters, digits, {@code -}, {@code _} and {@code .}
+     * @param period the delay between one response and the next request
      */
     public static FluxInstances of(URI api, String application, Duration period) {
         String base = api.toString().endsWith("/") ? api.toString() : api + "/";
@@ -59,7 +61,9 @@ public final class FluxInstances implements AutoCloseable {
         return instances;
     }
 
-    /** As it was told last; none before that. Does not block; immutable. */
+    /**
+     * Returns the immutable result of the last successful poll, or an empty set before the first one. Does not block.
+     */
     public Set<InetAddress> addresses() {
         return known;
     }
@@ -99,7 +103,7 @@ public final class FluxInstances implements AutoCloseable {
         }
     }
 
-    /** Not longer than {@link #LIMIT}, however small the pieces are that it comes in. */
+    /** Reads the response body. The deadline enforces {@link #LIMIT} even if the body arrives in small chunks. */
     private static byte[] read(InputStream body, long deadline) throws IOException {
         ByteArrayOutputStream answer = new ByteArrayOutputStream();
         byte[] piece = new byte[8192];
@@ -113,7 +117,7 @@ public final class FluxInstances implements AutoCloseable {
         return answer.toByteArray();
     }
 
-    /** The addresses in an answer; ports in it are those of the FluxOS node. */
+    /** Parses the addresses in a response. Ports are dropped, because they belong to the FluxOS node. */
     static Set<InetAddress> read(byte[] answer) throws IOException {
         JsonNode root;
         try {

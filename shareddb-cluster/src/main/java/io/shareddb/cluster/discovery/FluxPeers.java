@@ -6,10 +6,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The instances of a FluxOS application, each of which is a node. Thread-safe; does not block.
+ * Discovers the instances of a FluxOS application, each of which is a node. Thread-safe and non-blocking.
  *
- * @param instances stays the caller's
- * @param port of the cluster API, the same on all machines
+ * @param instances the source of the addresses; the caller keeps ownership
+ * @param port the port of the cluster API, which is the same on all machines
  */
 public record FluxPeers(FluxInstances instances, int port) implements Discovery {
     @Override

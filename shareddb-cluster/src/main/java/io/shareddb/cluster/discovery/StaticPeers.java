@@ -5,9 +5,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * A fixed list.
+ * A fixed set of peers.
  *
- * @param addresses in the order given
+ * @param addresses the addresses of the peers' cluster APIs
  */
 public record StaticPeers(Set<PeerAddress> addresses) implements Discovery {
     public StaticPeers {
@@ -15,10 +15,10 @@ public record StaticPeers(Set<PeerAddress> addresses) implements Discovery {
     }
 
     /**
-     * Reads {@code host[:apiPort]}, separated by commas or white space.
+     * Parses {@code host[:apiPort]} entries that are separated by commas or white space.
      *
-     * @param defaultPort the cluster API's port where none is given
-     * @throws IllegalArgumentException naming the entry that is wrong
+     * @param defaultPort the cluster API port for entries without a port
+     * @throws IllegalArgumentException if an entry is invalid; the message names the entry
      */
     public static StaticPeers parse(String peers, int defaultPort) {
         Set<PeerAddress> addresses = new LinkedHashSet<>();

@@ -1,5 +1,5 @@
 /**
- * Where other nodes may be found before anybody knows who they are. Start at
+ * Finds the addresses of other nodes before their identities are known. Start at
  * {@link io.shareddb.cluster.discovery.Discovery}.
  */
 @NullMarked

@@ -14,20 +14,23 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.shareddb.log.NodeId;
 import java.io.IOException;
 
-/** The JSON of this project's records: on disk, between nodes and to people. Thread-safe. */
+/** The JSON mapping of this project's records, used on disk, between nodes and in output for users. Thread-safe. */
 public final class ClusterJson {
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .addModule(new SimpleModule()
                     .addSerializer(NodeId.class, new NodeIdSerializer())
                     .addDeserializer(NodeId.class, new NodeIdDeserializer()))
             .defaultPropertyInclusion(JsonInclude.Value.ALL_ALWAYS)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) // a newer node may say more
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES) // Newer nodes may send more fields.
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .build();
 
     private ClusterJson() {}
 
-    /** Ids are plain strings, unknown fields are skipped, null is written. Not to be changed by callers. */
+    /**
+     * Returns the shared mapper, which callers must not reconfigure. It writes node ids as plain strings, includes null
+     * values and ignores unknown fields.
+     */
     public static ObjectMapper mapper() {
         return MAPPER;
     }

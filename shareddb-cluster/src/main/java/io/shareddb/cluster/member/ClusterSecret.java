@@ -10,19 +10,21 @@ import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.crypto.generators.SCrypt;
 
 /**
- * What makes a node one of ours. The secret itself never leaves this class: each use gets its own key from it, so that
- * none can be turned against another. Immutable, thread-safe.
+ * The shared secret with which nodes authenticate each other. The secret never leaves this class. A separate key is
+ * derived for each purpose, so that no key can be misused for another purpose. Immutable and thread-safe.
  *
- * <p>People choose secrets, and a listener may try guesses on what nodes prove to each other. So the key comes from
- * scrypt, which makes each guess slow, with the cluster's name as the salt, which makes guesses for one cluster
- * worthless for others. A secret of the form {@code key:} and 64 hexadecimal digits declares itself a random 256-bit
- * key. Such a key cannot be guessed, so HKDF-Extract replaces scrypt and the node starts faster.
+ * <p>Users may choose weak secrets, and an eavesdropper can test guesses against the proofs that nodes exchange. The
+ * key is therefore derived with scrypt, which makes each guess slow. The cluster name is the salt, so guesses for one
+ * cluster are useless for another.
+ *
+ * <p>A secret that consists of {@code key:} and 64 hexadecimal digits is treated as a random 256-bit key. Such a key
+ * cannot be guessed, so HKDF-Extract replaces scrypt and the node starts faster.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc7914">RFC 7914 (scrypt)</a>
  * @see <a href="https://www.rfc-editor.org/rfc/rfc5869">RFC 5869 (HKDF), with SHA-256</a>
  */
 public final class ClusterSecret {
-    /** What a key is for. The labels are part of the protocol between nodes. */
+    /** The purpose of a derived key. The labels are part of the protocol between nodes. */
     public enum Purpose {
         NODE_AUTHORITY("node authority"),
         PEER_LOGIN("peer login"),
@@ -39,10 +41,13 @@ public final class ClusterSecret {
         }
     }
 
-    /** The number changes with the function or its costs: nodes of two versions do not know each other. */
+    /**
+     * Contains a version number that changes with the key derivation function or its cost. Nodes with different
+     * versions cannot authenticate each other.
+     */
     private static final String SALT_PREFIX = "shareddb cluster secret 2 ";
 
-    // 16 MB, which an operator's small heap has room for, and five passes
+    // These scrypt parameters use 16 MB, which fits in an operator's small heap, and five passes.
     private static final int COST = 1 << 14;
     private static final int BLOCK_SIZE = 8;
     private static final int PASSES = 5;
@@ -53,11 +58,11 @@ public final class ClusterSecret {
     private final byte[] pseudoRandomKey;
 
     /**
-     * Takes the secret that all nodes were given. Unless it is a random key, this takes some tenths of a second of a
-     * processor: call it once, and not on an event loop.
+     * Derives the master key from the secret. Unless the secret is a random key, this takes a few tenths of a second of
+     * CPU time, so call it once and never on an event loop.
      *
-     * @param secret at least one character; the longer and the more random, the better
-     * @param clusterName the same on all nodes
+     * @param secret the secret of all nodes; at least one character, preferably long and random
+     * @param clusterName the cluster name, which is the same on all nodes
      */
     public ClusterSecret(String secret, String clusterName) {
         if (secret.isEmpty()) {
@@ -77,7 +82,7 @@ public final class ClusterSecret {
         return "key:" + HexFormat.of().formatHex(key);
     }
 
-    /** 32 bytes, the same on every node with this secret; a fresh copy. */
+    /** Returns the 32-byte key for {@code purpose} in a new array. Every node with this secret derives the same key. */
     public byte[] key(Purpose purpose) {
         byte[] label = purpose.label.getBytes(StandardCharsets.UTF_8);
         byte[] block = new byte[label.length + 1];

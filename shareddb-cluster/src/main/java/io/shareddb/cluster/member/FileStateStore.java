@@ -16,8 +16,10 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Documents as JSON files in one directory: {@code {"content": …, "sha256": "…"}}, the sum being of the content as
- * compact JSON in the order of its fields. Written beside, synced, renamed, directory synced. Thread-safe.
+ * Stores documents as JSON files in one directory. Thread-safe.
+ *
+ * <p>Each file has the form <code>{"content": …, "sha256": "…"}</code>. The checksum covers the content as compact
+ * JSON, in field order. A write creates and syncs a temporary file, renames it, and then syncs the directory.
  */
 public final class FileStateStore implements StateStore {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -25,9 +27,9 @@ public final class FileStateStore implements StateStore {
     private final Path directory;
 
     /**
-     * Keeps documents in {@code directory}, which is made if it is missing.
+     * Creates a store in {@code directory}, and creates the directory if it is missing.
      *
-     * @throws StateException if it cannot be made
+     * @throws StateException if the directory cannot be created
      */
     public FileStateStore(Path directory) {
         this.directory = directory;

@@ -11,36 +11,39 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node remembers of itself: its id, what it agreed to, which cluster it is in. Everything is on disk before
- * it is told to anybody. Thread-safe.
+ * The persistent identity of this node: its id, the bootstrap plan that it accepted, and its cluster. Every change is
+ * durable before it is visible to callers. Thread-safe.
  *
  * <pre>
- * node.json     {"id": "node1-5f3a…", "clusterId": null | "…", "removed": null | true, "why": null | "…", "logBegun": null | true,
- *                "replacing": null | "…", "former": null | {"id": …, "reason": "…"}}
- *                                          clusterId: the marker that it was a member; removed: and is none any more, for good; why: for people;
- *                                          logBegun: it has a log, so that finding none is a loss; replacing: why it wants to give up its log
- *                                          and this id; former: what it gave up, and why
+ * node.json     {"id": "node1-5f3a…", "clusterId": null | "…", "removed": null | true, "why": null | "…",
+ *                "logBegun": null | true, "replacing": null | "…", "former": null | {"id": …, "reason": "…"}}
+ *   clusterId   set once the node has been a member
+ *   removed     the node was permanently removed; "why" is the human-readable reason
+ *   logBegun    the node has a Raft log, so a missing log means data loss
+ *   replacing   why the node wants to discard its log and its id
+ *   former      the discarded id, and why it was discarded
  * cluster.json  {"formed": false | true, "membership": {…}, "joined": null | true}
- *                                          formed false: agreed, not yet known that all did; joined: later, so it is not listed
+ *   formed      false if this node has accepted the plan, but does not know yet that all members have
+ *   joined      the node joined later, so "membership" does not list it
  * </pre>
  *
- * <p>A node with a marker but without {@code cluster.json} lost data: it does not start, and never as an empty one.
+ * <p>A node that has a cluster id but no {@code cluster.json} has lost data. It refuses to start, and never starts as
+ * an empty node.
  *
- * <p>A node whose log cannot serve comes back under another id ({@link #beginAnew}), but to the same cluster alone:
- * until that has taken it in it is
- * <em>returning</em>, bound by what it had agreed to, and no member.
+ * <p>A node with an unusable log rejoins under a new id ({@link #beginAnew}), but only the same cluster. Until the
+ * cluster admits it, the node is <em>rejoining</em>: it is not a member, but the plan that it accepted still binds it.
  */
 public final class LocalNode {
     private static final String NODE = "node";
     private static final String CLUSTER = "cluster";
     private static final String WAS_REMOVED =
-            "was removed from the cluster"; // what earlier versions did not write down
+            "was removed from the cluster"; // Earlier versions stored no reason.
 
     /**
-     * What a node was before it gave up its log.
+     * The identity that a node had before it discarded its log.
      *
-     * @param id which nobody has any more
-     * @param reason for people
+     * @param id the retired id
+     * @param reason the human-readable reason for discarding the log
      */
     public record Former(NodeId id, String reason) {}
 
@@ -85,7 +88,7 @@ public final class LocalNode {
     private final Random random;
     private final NodeId id;
     private NodeDocument document; // guarded by this
-    private @Nullable Membership membership; // guarded by this: agreed to or formed
+    private @Nullable Membership membership; // guarded by this; accepted or formed
     private boolean formed; // guarded by this
 
     private LocalNode(
@@ -100,16 +103,19 @@ public final class LocalNode {
     }
 
     /**
-     * Reads what the node remembers, or gives it an id at its first start.
+     * Loads the node's state, or generates an id at the first start.
      *
-     * @param name for people; becomes part of a new id
-     * @throws StateException if part of what it should remember is gone or damaged
+     * @param name the node's display name, which becomes part of a new id
+     * @throws StateException if part of the state is missing or damaged
      */
     public static LocalNode open(StateStore store, String name) {
         return open(store, name, new SecureRandom());
     }
 
-    /** As above; {@code random} makes ids, which must not be guessed the same twice. */
+    /**
+     * Loads the node's state like {@link #open(StateStore, String)}, but generates ids with {@code random}, which must
+     * not produce the same id twice.
+     */
     public static LocalNode open(StateStore store, String name, Random random) {
         RecoveryPlan.checkFinished(store);
         Optional<NodeDocument> node = store.read(NODE).map(json -> parse(store, NODE, json, NodeDocument.class));
@@ -149,20 +155,23 @@ public final class LocalNode {
         return id;
     }
 
-    /** The cluster that this node is in, as it formed; empty before. */
+    /** Returns the initial membership of this node's cluster, or empty if this node is not a member yet. */
     public synchronized Optional<Membership> formed() {
         return formed ? Optional.ofNullable(membership) : Optional.empty();
     }
 
-    /** What it agreed to form, or formed; it never agrees to anything else. */
+    /**
+     * Returns the plan that this node has accepted, whether or not the cluster has formed. The node never accepts
+     * another plan.
+     */
     public synchronized Optional<Membership> agreed() {
         return Optional.ofNullable(membership);
     }
 
     /**
-     * Agrees to a formation, for good.
+     * Permanently accepts a bootstrap plan, unless this node has already accepted one.
      *
-     * @return what this node has agreed to: {@code plan}, or an earlier one that it is bound by
+     * @return the accepted plan: {@code plan}, or an earlier one that still binds this node
      */
     public synchronized Membership agree(Membership plan) {
         Membership bound = membership;
@@ -177,7 +186,7 @@ public final class LocalNode {
         return plan;
     }
 
-    /** All members agreed: this node is a member from now on. Can be repeated. */
+    /** Records that all members have accepted the plan, which makes this node a member. Idempotent. */
     public synchronized void markFormed(Membership plan) {
         Membership bound = membership;
         if (bound != null && !bound.clusterId().equals(plan.clusterId())) {
@@ -189,10 +198,7 @@ public final class LocalNode {
         become(plan, null);
     }
 
-    /**
-     * It was taken into a cluster that had formed without it, or under another id: it is a member from now on. Can be
-     * repeated.
-     */
+    /** Records that an existing cluster has admitted this node, either as a new node or under a new id. Idempotent. */
     public synchronized void markJoined(Membership formation) {
         Membership bound = membership;
         boolean known = formed || document.returning();
@@ -222,9 +228,9 @@ public final class LocalNode {
     }
 
     /**
-     * It is no member any more, for good. Can be repeated: the first reason stays.
+     * Records that this node was permanently removed. Repeated calls keep the first reason.
      *
-     * @param why for people
+     * @param why the human-readable reason
      */
     public synchronized void markRemoved(String why) {
         if (membership != null && document.removed() == null) {
@@ -232,42 +238,42 @@ public final class LocalNode {
         }
     }
 
-    /** Why it is no member any more; empty while it may be one. */
+    /** Returns why this node was removed, or empty if no removal is recorded. */
     public synchronized Optional<String> removed() {
         return document.removed() == null
                 ? Optional.empty()
                 : Optional.of(Objects.requireNonNullElse(document.why(), WAS_REMOVED));
     }
 
-    /** It has a log from now on, and must find it at each start. Can be repeated. */
+    /** Records that this node has a Raft log, which must be present at every later start. Idempotent. */
     public synchronized void markLogBegun() {
         if (document.logBegun() == null) {
             save(document.withLog());
         }
     }
 
-    /** It had a log. */
+    /** Returns whether this node has ever had a Raft log under its current id. */
     public synchronized boolean logBegun() {
         return document.logBegun() != null;
     }
 
-    /** Its log cannot serve: it wants to be replaced. The first reason stays. Can be repeated. */
+    /** Records that this node must be replaced because its log is unusable. Repeated calls keep the first reason. */
     public synchronized void wantReplacement(String reason) {
         if (document.replacing() == null && document.id().equals(id)) {
             save(document.toBeReplaced(reason));
         }
     }
 
-    /** Why it wants to be replaced. */
+    /** Returns why this node must be replaced, or empty if no replacement was requested. */
     public synchronized Optional<String> replacing() {
         return Optional.ofNullable(document.replacing());
     }
 
     /**
-     * Gives its id up, which its cluster has removed, and takes another one: from the next start on. This object is of
-     * no more use then.
+     * Retires the id that the cluster has removed, and generates a new id for the next start. This object is unusable
+     * afterwards.
      *
-     * @return the new id, on disk
+     * @return the new id, which is already durable
      */
     public synchronized NodeId beginAnew() {
         String reason = document.replacing();
@@ -277,19 +283,19 @@ public final class LocalNode {
         return document.id();
     }
 
-    /** It is none yet, but comes back to the cluster that it agreed to under its former id. */
+    /** Returns whether this node is waiting to rejoin the cluster to which it belonged under its former id. */
     public synchronized boolean returning() {
         return document.returning();
     }
 
-    /** What it was before. */
+    /** Returns the identity that this node had before it discarded its log, if any. */
     public synchronized Optional<Former> former() {
         return Optional.ofNullable(document.former());
     }
 
     /**
-     * The cluster that a node which does not run was a member of when it ran last; empty if it was none, or was
-     * removed.
+     * Returns the cluster to which a stopped node belonged when it last ran, or empty if the node was not a member or
+     * was removed.
      */
     public static Optional<Membership> lastMembership(StateStore store) {
         boolean removed = store.read(NODE)
@@ -305,11 +311,11 @@ public final class LocalNode {
     }
 
     /**
-     * Makes a node that does not run a member of the cluster that goes on for its own, or goes on with that after a
-     * crash.
+     * Moves a stopped node to the cluster that succeeds its own after a recovery. Can be repeated to finish the move
+     * after a crash.
      *
-     * @param former the id of its cluster
-     * @param successor the id of the other one
+     * @param former the id of the node's old cluster
+     * @param successor the id of the new cluster
      */
     public static void moveTo(StateStore store, String former, String successor) {
         ClusterDocument cluster = store.read(CLUSTER)
@@ -326,7 +332,7 @@ public final class LocalNode {
         store.write(NODE, json(node.member(successor)));
     }
 
-    /** {@code name}, cut to what an id allows, and 48 random bits. */
+    /** Generates an id from {@code name}, reduced to the allowed characters and length, and 48 random bits. */
     private static NodeId newId(String name, Random random) {
         byte[] bits = new byte[6];
         random.nextBytes(bits);

@@ -4,15 +4,15 @@ import io.shareddb.log.NodeId;
 import java.util.Objects;
 
 /**
- * One node and where the others and clients reach it. Immutable.
+ * A node and the addresses at which peers and clients reach it. Immutable.
  *
- * @param id for good
- * @param name for people, for example {@code node1}
- * @param host address or name that the other nodes can reach
- * @param mysqlPort the MySQL endpoint, 1 to 65535
- * @param apiPort the port for other nodes, which carries the cluster API and the log
- * @param uiPort the management API and pages
- * @param kind what it is there for; taken for FULL where it is missing
+ * @param id the permanent id
+ * @param name the display name, for example {@code node1}
+ * @param host an address or host name that the other nodes can reach
+ * @param mysqlPort the port for MySQL clients, 1 to 65535
+ * @param apiPort the port for other nodes, which carries the cluster API and the Raft log
+ * @param uiPort the port of the management API and the web UI
+ * @param kind the node's function in the cluster; {@code FULL} if missing
  */
 public record Member(NodeId id, String name, String host, int mysqlPort, int apiPort, int uiPort, NodeKind kind) {
     public Member {
@@ -25,7 +25,7 @@ public record Member(NodeId id, String name, String host, int mysqlPort, int api
         checkPort("uiPort", uiPort);
     }
 
-    /** One that votes. */
+    /** Creates a member of kind {@link NodeKind#FULL}. */
     public Member(NodeId id, String name, String host, int mysqlPort, int apiPort, int uiPort) {
         this(id, name, host, mysqlPort, apiPort, uiPort, NodeKind.FULL);
     }
@@ -36,17 +36,17 @@ public record Member(NodeId id, String name, String host, int mysqlPort, int api
         }
     }
 
-    /** Tells whether {@code label} is this node's name or its advertised host. */
+    /** Returns whether {@code label} is this node's name or its advertised host. */
     public boolean isCalled(String label) {
         return name.equals(label) || host.equals(label);
     }
 
-    /** Where its cluster API is. */
+    /** Returns the address of this node's cluster API. */
     public PeerAddress api() {
         return new PeerAddress(host, apiPort);
     }
 
-    /** For logs and errors: name, id and place. */
+    /** Returns the name, id and address, for log and error messages. */
     public String describe() {
         return name + " (" + id + " at " + host + ":" + apiPort + ")";
     }

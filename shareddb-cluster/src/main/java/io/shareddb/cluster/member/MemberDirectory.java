@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the members are now. Who is one is decided in the log; where they are, each says of itself and the others pass
- * on, and it is remembered on disk. Thread-safe; reading does not block.
+ * Tracks the current addresses of the members. The Raft log decides which nodes are members. Each member reports its
+ * own address, peers forward it, and this class persists it. Thread-safe; reads do not block.
  */
 public final class MemberDirectory {
     private static final String MEMBERS = "members";
@@ -24,13 +24,13 @@ public final class MemberDirectory {
     private final String clusterId;
     private final NodeId own;
     private final StateStore store;
-    private volatile Map<NodeId, Member> known; // immutable; replaced under this
-    private volatile @Nullable Set<NodeId> current; // what the log says; null before it was asked
+    private volatile Map<NodeId, Member> known; // Immutable; replaced while holding this.
+    private volatile @Nullable Set<NodeId> current; // The members according to the Raft log; initially null.
 
     /**
-     * Starts from what was remembered, or else from the formation.
+     * Creates a directory from the persisted addresses or, if there are none, from the initial membership.
      *
-     * @param own this node as it is now; its place may have changed since
+     * @param own this node with its current address, which may differ from the persisted one
      */
     public MemberDirectory(Membership formation, Member own, StateStore store) {
         this.clusterId = formation.clusterId();
@@ -42,7 +42,7 @@ public final class MemberDirectory {
         this.known = Collections.unmodifiableMap(start);
     }
 
-    /** Where the members were, as this node remembers; empty if it never wrote that down. */
+    /** Returns the persisted members and their addresses, or empty if none were ever persisted. */
     public static Optional<List<Member>> remembered(StateStore store) {
         return store.read(MEMBERS).map(json -> {
             try {
@@ -53,7 +53,7 @@ public final class MemberDirectory {
         });
     }
 
-    /** What a node that joins is told, to start from. */
+    /** Persists the members and their addresses. A joining node uses this to store the list that it receives. */
     public static void remember(StateStore store, Collection<Member> members) {
         try {
             store.write(MEMBERS, ClusterJson.mapper().writeValueAsString(new Document(List.copyOf(members))));
@@ -66,12 +66,12 @@ public final class MemberDirectory {
         return clusterId;
     }
 
-    /** Of a member, or of a node that is about to be one. */
+    /** Returns the member or joining node with the given id, if its address is known. */
     public Optional<Member> member(NodeId id) {
         return Optional.ofNullable(known.get(id));
     }
 
-    /** All of which it is known where they are, in order of id; a copy. */
+    /** Returns a copy of all members whose address is known, ordered by id. */
     public List<Member> members() {
         Set<NodeId> ids = current;
         return known.values().stream()
@@ -80,15 +80,15 @@ public final class MemberDirectory {
                 .toList();
     }
 
-    /** Everybody but {@code own}; a copy. */
+    /** Returns a copy of all members except {@code own}. */
     public Collection<Member> others(NodeId own) {
         return members().stream().filter(member -> !member.id().equals(own)).toList();
     }
 
     /**
-     * Takes what a member said of itself; a node that is no member changes nothing.
+     * Records the address that a member reported for itself. Reports from non-members are ignored.
      *
-     * @return whether it is somewhere else than before
+     * @return whether a known address has changed
      */
     public boolean update(Member said) {
         Member before = known.get(said.id());
@@ -99,7 +99,7 @@ public final class MemberDirectory {
         return !before.equals(said) && put(said);
     }
 
-    /** Takes what another one said of a member, where nothing is known yet. */
+    /** Records a member's address as reported by another node, unless an address is already known. */
     public void heard(Member member) {
         Set<NodeId> ids = current;
         if (!known.containsKey(member.id()) && ids != null && ids.contains(member.id())) {
@@ -107,7 +107,7 @@ public final class MemberDirectory {
         }
     }
 
-    /** A node is about to become a member. */
+    /** Records the address of a node that is about to become a member. */
     public void expect(Member member) {
         put(member);
     }
@@ -122,7 +122,7 @@ public final class MemberDirectory {
         return true;
     }
 
-    /** Takes who belongs to the log now; forgets where the others were. */
+    /** Applies the current membership of the Raft log, and drops the addresses of removed nodes. */
     public synchronized void follow(Members members) {
         Set<NodeId> before = current;
         Set<NodeId> now = Set.copyOf(members.all());

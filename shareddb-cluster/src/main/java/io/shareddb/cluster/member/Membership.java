@@ -11,14 +11,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster's identity and the nodes that formed it. Immutable; equal on all of them.
+ * A cluster's identity and the nodes that formed it. Immutable, and equal on all nodes.
  *
- * @param clusterId random, for good
- * @param clusterName for people; a guard against mixing clusters up
- * @param members in order of id, each id once; the log's first voters
- * @param adopted the member whose database is the beginning of the history; null: it begins with nothing
- * @param replaces ids of the clusters that it goes on for without their lost members, which must not come back: see
- *     {@link io.shareddb.cluster.recovery}; taken for none where it is missing
+ * @param clusterId the permanent, random id
+ * @param clusterName the display name, which also keeps nodes of different clusters apart
+ * @param members the initial voters of the Raft log, ordered by id and without duplicates
+ * @param adopted the member whose database starts the transaction history, or null if the cluster started empty
+ * @param replaces the ids of the clusters that this one succeeds, and whose lost members must not return; empty if
+ *     missing. See {@link io.shareddb.cluster.recovery}.
  */
 public record Membership(
         String clusterId,
@@ -43,29 +43,29 @@ public record Membership(
         }
     }
 
-    /** Of a cluster that begins with nothing. */
+    /** Creates the membership of a cluster that starts without data. */
     public Membership(String clusterId, String clusterName, List<Member> members) {
         this(clusterId, clusterName, members, null);
     }
 
-    /** Of a cluster that is formed anew. */
+    /** Creates the membership of a cluster that replaces no earlier cluster. */
     public Membership(String clusterId, String clusterName, List<Member> members, @Nullable NodeId adopted) {
         this(clusterId, clusterName, members, adopted, List.of());
     }
 
-    /** The same history and first members under another id, in place of this cluster. */
+    /** Returns the successor of this cluster, which has a new id but the same history and initial members. */
     public Membership replacedBy(String newClusterId) {
         List<String> former = new ArrayList<>(replaces);
         former.add(clusterId);
         return new Membership(newClusterId, clusterName, members, adopted, former);
     }
 
-    /** Whether it is that cluster, or goes on in its place. */
+    /** Returns whether this cluster has the given id or succeeds the cluster with that id. */
     public boolean continues(String cluster) {
         return clusterId.equals(cluster) || replaces.contains(cluster);
     }
 
-    /** Tells whether the history starts with the database of the member with this name or host. */
+    /** Returns whether the transaction history starts with the database of the member with this name or host. */
     public boolean adopts(String label) {
         return members.stream().anyMatch(member -> member.id().equals(adopted) && member.isCalled(label));
     }
@@ -74,12 +74,12 @@ public record Membership(
         return members.stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
-    /** The members' ids in order. */
+    /** Returns the members' ids in ascending order. */
     public List<NodeId> ids() {
         return members.stream().map(Member::id).toList();
     }
 
-    /** For logs and errors. */
+    /** Returns a description for log and error messages. */
     public String describe() {
         return clusterName + " (" + clusterId + ": "
                 + String.join(", ", members.stream().map(Member::describe).toList())

@@ -1,14 +1,17 @@
 package io.shareddb.cluster.member;
 
-/** What a node is there for. */
+/** The function of a node in the cluster. */
 public enum NodeKind {
-    /** It votes, may lead, and serves. */
+    /** A node that votes, can lead, and serves clients. */
     FULL(true),
-    /** It follows and answers reads, and never votes or leads: any number of them leaves writes as quick as before. */
+    /**
+     * A node that follows and serves reads, but never votes or leads. Replicas do not slow down writes, however many
+     * there are.
+     */
     REPLICA(false),
     /**
-     * It votes and keeps the log, and has no engine: it passes clients on, and never leads for longer than it takes to
-     * hand over.
+     * A node that votes and stores the Raft log, but has no engine. It forwards clients to other nodes, and leads only
+     * until it has transferred leadership.
      */
     WITNESS(true);
 
@@ -18,7 +21,7 @@ public enum NodeKind {
         this.votes = votes;
     }
 
-    /** Whether its disk is to count. */
+    /** Returns whether a node of this kind counts toward the quorum. */
     public boolean votes() {
         return votes;
     }

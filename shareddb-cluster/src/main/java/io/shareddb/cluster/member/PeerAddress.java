@@ -6,10 +6,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Where a cluster API may be.
+ * The address at which a node's cluster API may be listening.
  *
- * @param host address or name, without brackets
- * @param port 1 to 65535
+ * @param host an IP address or host name, without brackets
+ * @param port the port, 1 to 65535
  */
 public record PeerAddress(String host, int port) {
     private static final Pattern FORM = Pattern.compile("(?<bare>(?:[0-9a-fA-F.%]*:){2,}[0-9a-fA-F.%]*)"
@@ -23,10 +23,10 @@ public record PeerAddress(String host, int port) {
     }
 
     /**
-     * Reads {@code host}, {@code host:port}, {@code v6}, {@code [v6]} or {@code [v6]:port}.
+     * Parses {@code host}, {@code host:port}, {@code v6}, {@code [v6]} or {@code [v6]:port}.
      *
-     * @param defaultPort taken where the text names none
-     * @throws IllegalArgumentException whose message is what was expected
+     * @param defaultPort the port to use if the text has none
+     * @throws IllegalArgumentException if the text is invalid; the message describes the expected format
      */
     public static PeerAddress parse(String text, int defaultPort) {
         Matcher form = FORM.matcher(text.trim());
@@ -45,7 +45,7 @@ public record PeerAddress(String host, int port) {
         return new PeerAddress(host, port);
     }
 
-    /** For a URI: an IPv6 address stands in brackets. */
+    /** Returns the address as a URI authority, with an IPv6 address in brackets. */
     public String authority() {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a cluster that lost more than half of its voters goes on, as every node that takes part has it on disk before
- * anything is changed: {@code recovery.json}. Immutable.
+ * The plan for recovering a cluster that has lost its quorum. Every participating node stores it in
+ * {@code recovery.json} before anything is changed. Immutable.
  *
- * @param former id of the cluster that lost them
- * @param successor id of the one that goes on in its place
- * @param chosen whose log it goes on with
- * @param voters who belongs to it at first
- * @param term in which that is decided; above all that any of them had seen
- * @param at when, for people
- * @param done whether all steps were taken
+ * @param former the id of the cluster that lost its quorum
+ * @param successor the id of the cluster that replaces it
+ * @param chosen the node whose Raft log the new cluster continues
+ * @param voters the initial voters of the new cluster
+ * @param term the term of the membership change, higher than any term that a participant has seen
+ * @param at the human-readable start time
+ * @param done whether all steps are complete
  */
 public record RecoveryPlan(
         String former, String successor, NodeId chosen, List<NodeId> voters, long term, String at, boolean done) {
@@ -28,7 +28,7 @@ public record RecoveryPlan(
         }
     }
 
-    /** The newest one that this node took part in. */
+    /** Reads the plan of the latest recovery in which this node took part. */
     public static Optional<RecoveryPlan> read(StateStore store) {
         return store.read(NAME).map(json -> {
             try {
@@ -39,7 +39,7 @@ public record RecoveryPlan(
         });
     }
 
-    /** It is on disk when this returns. */
+    /** Stores this plan. It is durable when this method returns. */
     public void write(StateStore store) {
         try {
             store.write(NAME, ClusterJson.mapper().writeValueAsString(this));
@@ -48,15 +48,15 @@ public record RecoveryPlan(
         }
     }
 
-    /** The same, with all steps taken. */
+    /** Returns a copy of this plan that is marked as done. */
     public RecoveryPlan finished() {
         return new RecoveryPlan(former, successor, chosen, voters, term, at, true);
     }
 
     /**
-     * For a node that is about to start.
+     * Checks, before a node starts, that no recovery is in progress.
      *
-     * @throws StateException if it was stopped half-way
+     * @throws StateException if a recovery was interrupted
      */
     static void checkFinished(StateStore store) {
         Optional<RecoveryPlan> unfinished = read(store).filter(plan -> !plan.done());

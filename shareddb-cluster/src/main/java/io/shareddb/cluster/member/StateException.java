@@ -1,6 +1,9 @@
 package io.shareddb.cluster.member;
 
-/** What a node remembers cannot be read, written or believed; the message says which file and what to do. */
+/**
+ * Thrown when a node's persistent state cannot be read or written, or is invalid. The message names the file and the
+ * remedy.
+ */
 public final class StateException extends RuntimeException {
     public StateException(String message) {
         super(message);

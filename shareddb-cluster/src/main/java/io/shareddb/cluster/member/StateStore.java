@@ -2,19 +2,19 @@ package io.shareddb.cluster.member;
 
 import java.util.Optional;
 
-/** Small named documents that outlive the process. A document is replaced as a whole or not at all. Thread-safe. */
+/** Stores small named documents durably. Each document is replaced atomically. Thread-safe. */
 public interface StateStore {
     /**
      * Reads a document.
      *
-     * @return what was written last, or empty if nothing ever was
-     * @throws StateException if it is damaged or cannot be read
+     * @return the last content written, or empty if the document was never written
+     * @throws StateException if the document is damaged or cannot be read
      */
     Optional<String> read(String name);
 
-    /** Replaces a document; it is on disk when this returns. */
+    /** Replaces a document. The new content is durable when this method returns. */
     void write(String name, String json);
 
-    /** Where {@code name} is kept, for messages. */
+    /** Returns the location of the document, for use in messages. */
     String describe(String name);
 }

@@ -1,5 +1,5 @@
 /**
- * Who belongs to the cluster, and what a node remembers of that on its disk. Start at
+ * The identities of the cluster and its members, and their persistent state on each node. Start at
  * {@link io.shareddb.cluster.member.LocalNode}.
  */
 @NullMarked

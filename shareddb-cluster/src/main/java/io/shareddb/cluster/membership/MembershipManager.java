@@ -40,34 +40,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes who belongs to the cluster, one change at a time, each an entry of the log. Thread-safe, but for
- * {@link #tick}.
+ * Changes the cluster's membership. Changes are made one at a time, and each is an entry in the Raft log. Thread-safe,
+ * except for {@link #tick}.
  *
  * <pre>
- * join      asked by a fresh node: learner; a member that had its address and does not answer is removed first
- * tick      on the leader: a learner that has caught up and whose engine follows votes from now on, unless it is a replica;
- *           a voter that has been silent for long is removed if enough are left without it
- * remove    asked by people
- * replace   asked by a node whose log cannot serve: it is removed, and joins again under another id
- * heard     on every node: the others have removed this one, or were recovered without it
+ * join          adds a new node as a learner; first removes an unreachable member with the same address
+ * tick          on the leader: promotes a learner, except a replica, once it has caught up and its engine
+ *               follows; removes a voter that has long been unreachable, if enough voters remain
+ * remove        removes a node at an administrator's request
+ * replace       removes a node whose log is unusable, so that it can rejoin under a new id
+ * onPeerReport  on every node: detects that this node was removed, or left out of a recovery
  * </pre>
  *
- * <p>Nothing here remembers what it was at: what is to be done follows from the log's members, so any leader goes on
- * where another one stopped.
+ * <p>This class keeps no state about a change in progress. The next step follows from the membership in the log, so any
+ * leader can continue where its predecessor stopped.
  */
 public final class MembershipManager {
     private static final Logger log = LoggerFactory.getLogger(MembershipManager.class);
 
-    /** Entries that a learner may lack when it becomes a voter; it has them a moment later. */
+    /** The number of entries by which a learner may lag when it is promoted. It receives them a moment later. */
     private static final long NEARLY_CAUGHT_UP = 1_000;
 
     /**
-     * What a cluster is to be like.
+     * The settings for membership changes.
      *
-     * @param size voters that a cluster keeps when silent ones are removed
-     * @param replaceAfter silence after which a voter is removed; empty: never
-     * @param sentLogBytes so much of old log, in bytes, is sent to a node whose engine is empty, to be replayed; beyond
-     *     that its log begins at the present and its engine gets a copy, since the log would cost more than it helps
+     * @param size the number of voters to keep when unreachable voters are removed
+     * @param replaceAfter how long a voter may be unreachable before it is removed, or empty to never remove it
+     * @param sentLogBytes the most old log data, in bytes, to send to a node with an empty engine for replay. Beyond
+     *     this limit a snapshot is cheaper, so the node's log starts at the current index and its engine is reseeded.
      */
     public record Settings(int size, Optional<Duration> replaceAfter, long sentLogBytes) {}
 
@@ -82,15 +82,15 @@ public final class MembershipManager {
     private final Supplier<Optional<EngineKind>> engine;
     private final Consumer<String> removed;
     private final AtomicBoolean changing = new AtomicBoolean();
-    private volatile @Nullable Members decided; // the newest that another node knows to be committed
+    private volatile @Nullable Members decided; // The newest committed membership reported by a peer.
 
     /**
-     * Prepares.
+     * Creates a manager.
      *
-     * @param state of the log; empty before it was started
-     * @param peers what is known of the other members
-     * @param engine this node's; empty before it was started
-     * @param removed called with a reason when the others go on without this node, perhaps more than once
+     * @param state supplies the state of the Raft log, or empty before the log has started
+     * @param peers supplies the last known status of the other members
+     * @param engine supplies the kind of this node's engine, or empty before the engine has started
+     * @param removed called with the reason when the cluster continues without this node; may be called more than once
      */
     public MembershipManager(
             Member own,
@@ -115,7 +115,7 @@ public final class MembershipManager {
         this.removed = removed;
     }
 
-    /** Who belongs to the log, as far as this node knows that to be decided. */
+    /** Returns the latest membership that this node knows to be committed. */
     public Optional<Members> members() {
         return state.get().map(LogState::committedMembers);
     }
@@ -130,7 +130,10 @@ public final class MembershipManager {
                         now.ready() && now.leader().filter(own.id()::equals).isPresent());
     }
 
-    /** Takes a fresh node in. Fails with {@link OperationException}; the node asks again. */
+    /**
+     * Admits a new node as a learner. The stage fails with {@link OperationException} if the request is refused, and
+     * the node then retries.
+     */
     public CompletionStage<JoinResult> join(JoinRequest request) {
         Member joining = request.member();
         Optional<LogState> now = leading();
@@ -177,8 +180,9 @@ public final class MembershipManager {
     }
 
     /**
-     * Where the log has lost its first entries, it begins for a new member where it does for this one; for an empty
-     * one, that is too much.
+     * Builds the response to a join request. The new member's log starts at index 1 or, if this node's log is
+     * compacted, at the latest snapshot. If its engine is empty and a replay is impossible or too costly, the log
+     * starts at the current index.
      */
     private CompletionStage<JoinResult> result(JoinRequest request) {
         List<Member> members = directory.members();
@@ -199,7 +203,7 @@ public final class MembershipManager {
                                         () -> refused("the Raft log has lost its first entries, but has no marker")))));
     }
 
-    /** Of all files but the newest, which has room that is not used. */
+    /** Returns the size of all log segments except the newest, which contains unused space. */
     private long oldBytes() {
         List<LogSegment> files = replicated.segments();
         return files.stream()
@@ -233,15 +237,21 @@ public final class MembershipManager {
     }
 
     /**
-     * Removes a node, on the leader; not the leader itself. Fails with {@link OperationException}.
+     * Removes a node other than the leader. Must be called on the leader. The stage fails with
+     * {@link OperationException} if the removal is refused.
      *
-     * @param force also if too few of the others live, or have everything in their engines
+     * @param force whether to remove the node even if too few of the remaining nodes are reachable or have an
+     *     up-to-date engine
      */
     public CompletionStage<Members> remove(NodeId node, boolean force) {
         return remove(node, force, true);
     }
 
-    /** @param forGood its engine goes as well */
+    /**
+     * Removes a node from the Raft log's membership.
+     *
+     * @param forGood whether the node's engine leaves the cluster too
+     */
     private CompletionStage<Members> remove(NodeId node, boolean force, boolean forGood) {
         Optional<LogState> now = leading();
         if (now.isEmpty()) {
@@ -267,11 +277,14 @@ public final class MembershipManager {
     }
 
     /**
-     * Removes a node whose log cannot serve, on the leader, so that it can come back as another one. As a rule one at a
-     * time, since each is as good as lost until then; where people have removed nodes for good there is nobody to wait
-     * for, so that it suffices that all others live, of whom it takes two. Fails with {@link OperationException}.
+     * Removes a node whose log is unusable, so that it can rejoin under a new id. Must be called on the leader. The
+     * stage fails with {@link OperationException} if the removal is refused.
      *
-     * @param why for people
+     * <p>Nodes are normally replaced one at a time, because each counts as lost until it has rejoined. If an
+     * administrator has shrunk the cluster, no node is expected to return. It is then enough that at least two voters
+     * remain and all of them are reachable.
+     *
+     * @param why the human-readable reason
      */
     public CompletionStage<Members> replace(NodeId node, String why) {
         Optional<LogState> now = leading();
@@ -290,8 +303,8 @@ public final class MembershipManager {
     }
 
     /**
-     * Voters that answer and whose log can go on: those that lack what this node has dropped cannot acknowledge
-     * anything.
+     * Counts the voters other than {@code without} that are reachable and can replicate. A voter that lacks entries
+     * which this node has compacted cannot acknowledge new ones.
      */
     private long living(LogState now, NodeId without) {
         List<PeerStatus> statuses = peers.get();
@@ -306,8 +319,8 @@ public final class MembershipManager {
     }
 
     /**
-     * Why too much would depend on too few engines without {@code node}; empty if that is not so, or its own is no
-     * loss.
+     * Returns why too few up-to-date engines would remain without {@code node}. Returns empty if enough remain, or if
+     * that node has no up-to-date engine.
      */
     private Optional<String> tooFewEngines(NodeId node) {
         List<PeerStatus> statuses = peers.get();
@@ -370,7 +383,7 @@ public final class MembershipManager {
                 });
     }
 
-    /** Does what is due; now and then, on one thread. */
+    /** Starts the next pending membership change, if any. Must be called periodically from a single thread. */
     public void tick() {
         tick(node -> true);
     }
@@ -401,7 +414,8 @@ public final class MembershipManager {
     }
 
     /**
-     * A node whose log lags must find those who became members meanwhile: they may be the only ones who can help it.
+     * Returns the newer of the local membership and the one reported by peers. A node whose log lags must find members
+     * that joined in the meantime, because they may be the only ones that can help it catch up.
      */
     private Members newest(Members mine) {
         Members theirs = decided;
@@ -444,7 +458,7 @@ public final class MembershipManager {
                 && tooFewEngines(peer.member().id()).isEmpty();
     }
 
-    /** Another member of this cluster answered, or one of a cluster that goes on in its place. */
+    /** Handles a report from another member of this cluster or of its successor. */
     public void heard(PeerReport report) {
         Membership agreed = report.agreed();
         if (agreed != null && agreed.replaces().contains(formation.clusterId())) {
@@ -476,7 +490,7 @@ public final class MembershipManager {
         }
     }
 
-    /** A node said where it is. */
+    /** Records the address that a node has announced. */
     public void announced(Member member) {
         if (directory.update(member)) {
             log.info("{} moved: {}", member.id(), member);

@@ -1,7 +1,4 @@
-/**
- * Who belongs to a running cluster, and how that changes. Start at
- * {@link io.shareddb.cluster.membership.MembershipManager}.
- */
+/** Membership changes in a running cluster. Start at {@link io.shareddb.cluster.membership.MembershipManager}. */
 @NullMarked
 package io.shareddb.cluster.membership;
 

@@ -3,9 +3,9 @@ package io.shareddb.cluster.peer;
 import java.util.List;
 
 /**
- * Accounts of an engine, for nodes whose own engine does not run.
+ * The accounts of an engine, sent to a node whose own engine is not running.
  *
- * @param accounts in no order
+ * @param accounts the accounts, in no particular order
  */
 public record AccountAnswer(List<Account> accounts) {
     public AccountAnswer {
@@ -13,16 +13,16 @@ public record AccountAnswer(List<Account> accounts) {
     }
 
     /**
-     * One of them.
+     * A database account.
      *
-     * @param user empty for one that is for every name
-     * @param host an address or a pattern
-     * @param method how its password is checked
-     * @param stored what the engine keeps of the password, in hexadecimal
-     * @param locked nobody can log in as it
+     * @param user the user name, or an empty string for an account that matches any name
+     * @param host an address or a host pattern
+     * @param method the authentication method
+     * @param stored the password hash that the engine stores, in hexadecimal
+     * @param locked whether logins to the account are disabled
      */
     public record Account(String user, String host, String method, String stored, boolean locked) {
-        /** Without the hash. */
+        /** Returns {@code user@host}, omitting the password hash. */
         @Override
         public String toString() {
             return user + "@" + host;

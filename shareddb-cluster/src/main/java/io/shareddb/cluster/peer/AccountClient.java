@@ -3,11 +3,13 @@ package io.shareddb.cluster.peer;
 import io.shareddb.cluster.member.PeerAddress;
 import java.util.concurrent.CompletionStage;
 
-/** Asks other nodes about accounts. Thread-safe; results fail as those of {@link OperationClient}. */
+/**
+ * Sends account requests to other nodes. Thread-safe. The returned stages fail like those of {@link OperationClient}.
+ */
 public interface AccountClient {
-    /** The accounts that the engine of the node at {@code address} has. */
+    /** Fetches the matching accounts from the engine of the node at {@code address}. */
     CompletionStage<AccountAnswer> accounts(PeerAddress address, AccountQuery query);
 
-    /** Has the leader change a password. */
+    /** Asks the leader to change a password. */
     CompletionStage<PasswordResult> password(PeerAddress leader, PasswordRequest request);
 }

@@ -1,8 +1,8 @@
 package io.shareddb.cluster.peer;
 
 /**
- * Asks another node's engine for the accounts that a client may be given.
+ * A request for the accounts on another node's engine that may match a client.
  *
- * @param user as the client calls itself
+ * @param user the user name that the client sent
  */
 public record AccountQuery(String user) {}

@@ -1,17 +1,17 @@
 package io.shareddb.cluster.peer;
 
-/** How a node's disk is, from good to bad. */
+/** The health of a node's disk, ordered from best to worst. */
 public enum DiskLevel {
-    /** There is room. */
+    /** The disk has enough free space. */
     OK,
-    /** Somebody should look; the node keeps no more history than it must. */
+    /** Free space is low and needs attention. The node retains only the minimum of transaction history. */
     WARN,
-    /** Too little room: nothing more is to be written while it is so. */
+    /** Free space is too low. Writes are refused until space is freed. */
     REFUSE,
-    /** It cannot be written, or does not answer. */
+    /** The disk is not writable or does not respond. */
     FAILED;
 
-    /** Whether there is to be a write. */
+    /** Returns whether writes are allowed at this level. */
     public boolean takesWrites() {
         return this == OK || this == WARN;
     }

@@ -1,11 +1,11 @@
 package io.shareddb.cluster.peer;
 
 /**
- * The disk of a node's data directory.
+ * The status of the disk that holds a node's data directory.
  *
- * @param level how it is
- * @param freeBytes what is left for the node
- * @param totalBytes its size
- * @param logBytes what the replicated log takes of it
+ * @param level the health of the disk
+ * @param freeBytes the space available to the node
+ * @param totalBytes the size of the disk
+ * @param logBytes the space used by the Raft log
  */
 public record DiskStatus(DiskLevel level, long freeBytes, long totalBytes, long logBytes) {}

@@ -1,9 +1,9 @@
 package io.shareddb.cluster.peer;
 
 /**
- * Asks a node to leave leadership to others, until this is taken back or its process ends.
+ * A request that a node leave leadership to other nodes, until the drain is canceled or the node's process exits.
  *
- * @param node name or id of the node
- * @param on false takes it back
+ * @param node the name or id of the node
+ * @param on true to drain the node, false to cancel the drain
  */
 public record DrainRequest(String node, boolean on) {}

@@ -3,15 +3,15 @@ package io.shareddb.cluster.peer;
 import io.shareddb.engine.EngineKind;
 
 /**
- * The engine of a node, for people.
+ * A description of a node's engine, for display.
  *
  * @param product {@code MariaDB} or {@code MySQL}
- * @param version as the engine gives it
- * @param pid its process, 0 when it does not run or is not ours
- * @param port its TCP port
+ * @param version the version that the engine reports
+ * @param pid the process id, or 0 if the engine is external or not running
+ * @param port the engine's TCP port
  */
 public record EngineSummary(String product, String version, long pid, int port) {
-    /** As far as it matters to other nodes. */
+    /** Returns the product and version, which determine compatibility with other nodes. */
     public EngineKind kind() {
         return EngineKind.of(product, version);
     }

@@ -2,11 +2,14 @@ package io.shareddb.cluster.peer;
 
 import java.util.concurrent.CompletionException;
 
-/** What is behind failures of asynchronous calls. */
+/** Unwraps the failures of asynchronous calls. */
 public final class Failures {
     private Failures() {}
 
-    /** Stages wrap what an earlier one failed with. */
+    /**
+     * Returns the cause of a {@link CompletionException}, in which a stage wraps the failure of an earlier stage.
+     * Returns any other failure unchanged.
+     */
     public static Throwable cause(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

@@ -3,15 +3,15 @@ package io.shareddb.cluster.peer;
 import io.shareddb.cluster.member.Member;
 
 /**
- * A fresh node asks a cluster that formed without it to take it in. Can be repeated.
+ * A new node's request to join an existing cluster. Idempotent.
  *
- * @param clusterName the name that it was configured with
- * @param member the node as the others reach it
- * @param empty its engine holds nothing, if it has one: it need not have all of the log
- * @param forwarded by a member, to the one that it takes for the leader
+ * @param clusterName the cluster name in the node's configuration
+ * @param member the node, with its advertised addresses
+ * @param empty whether the node has no data in an engine, so that it does not need the complete log
+ * @param forwarded whether a member has forwarded the request to the presumed leader
  */
 public record JoinRequest(String clusterName, Member member, boolean empty, boolean forwarded) {
-    /** The same, passed on by a member. */
+    /** Returns a copy of this request that is marked as forwarded. */
     public JoinRequest passedOn() {
         return new JoinRequest(clusterName, member, empty, true);
     }

@@ -11,20 +11,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node belongs to the log from now on, without a vote until it has caught up.
+ * The response to a successful join request. The node is now a member of the Raft log, but does not vote until it has
+ * caught up.
  *
- * @param formation what the cluster's log began with
- * @param members where the members are
- * @param start where its log begins; null: at the first entry
+ * @param formation the cluster's initial membership
+ * @param members the current members and their addresses
+ * @param start the start of the node's log, or null to start at the first entry
  */
 public record JoinResult(
         Membership formation,
         List<Member> members,
         @Nullable Start start) {
     /**
-     * A {@link LogStart}.
+     * The JSON form of a {@link LogStart}.
      *
-     * @param payload in Base64
+     * @param payload the payload, encoded in Base64
      */
     public record Start(long term, long index, Members members, String payload) {
         public static Start of(LogStart start) {
@@ -38,7 +39,11 @@ public record JoinResult(
                     Base64.getEncoder().encodeToString(bytes));
         }
 
-        /** Fails with {@link IllegalArgumentException} if it is none. */
+        /**
+         * Converts this record to a {@link LogStart}.
+         *
+         * @throws IllegalArgumentException if the values are invalid
+         */
         public LogStart read() {
             return new LogStart(
                     new Position(term, index),

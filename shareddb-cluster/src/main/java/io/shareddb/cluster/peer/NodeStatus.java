@@ -5,22 +5,21 @@ import io.shareddb.log.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node does, as it says itself.
+ * The status that a node reports for itself.
  *
- * @param state what it is doing
- * @param reason for people; empty when there is nothing to say
- * @param epoch the epoch that it leads in or follows; 0 when none
- * @param leader who leads as far as it knows
- * @param writable it leads and takes writes
- * @param readable its engine answers reads
- * @param committedSeq the last transaction that it knows to be committed
- * @param appliedSeq the last transaction that its engine holds
- * @param lagSeconds for how long the oldest committed transaction that the engine lacks has been waiting; 0 when none
- *     does
- * @param operatorPid its process
- * @param engine null before it was started once
- * @param disk null before it was looked at
- * @param copyPercent how much of the copy that its engine gets is loaded, 0 to 100; null while it gets none
+ * @param state the node's current state
+ * @param reason a human-readable explanation of the state; may be empty
+ * @param epoch the epoch in which the node leads or follows, or 0 if there is none
+ * @param leader the leader as known to the node
+ * @param writable whether the node leads and accepts writes
+ * @param readable whether the node's engine serves reads
+ * @param committedSeq the last transaction that the node knows to be committed
+ * @param appliedSeq the last transaction that the engine has applied
+ * @param lagSeconds how long the oldest committed but unapplied transaction has been waiting, or 0 if there is none
+ * @param operatorPid the process id of the operator
+ * @param engine the engine, or null before its first start
+ * @param disk the disk status, or null before the first check
+ * @param copyPercent the progress of loading a snapshot, 0 to 100, or null if no snapshot is being loaded
  */
 public record NodeStatus(
         NodeState state,
@@ -36,20 +35,21 @@ public record NodeStatus(
         @Nullable EngineSummary engine,
         @Nullable DiskStatus disk,
         @Nullable Double copyPercent) {
-    /** Stands in the reason while no account is left with which a client could log in. */
+    /** Part of the reason while no account remains with which a client could log in. */
     public static final String LOCKED_OUT = "no client can log in";
 
-    /** Begins the reason of a draining node that is shutting down. */
+    /** The prefix of the reason while a draining node is shutting down. */
     public static final String STOPPING = "is stopping";
 
     /** Part of the reason until the initial database exists and the initial SQL files have run. */
     public static final String INITIALIZING = "the initial data is not complete";
 
-    /** Stands in the leader's reason while a restore changes definitions, or is not completed yet. */
+    /** Part of the leader's reason while a restore is changing the schema or is still incomplete. */
     public static final String RESTORING = "writes are refused during a restore";
 
     /**
-     * A node without an engine, or one whose engine has not started; what it has of the history is all that it knows.
+     * Returns the status of a node that has no engine, or whose engine has not started. The node reports {@code seq} as
+     * both committed and applied.
      */
     public static NodeStatus withoutEngine(
             NodeState state, String reason, long epoch, @Nullable NodeId leader, long seq) {
@@ -69,7 +69,7 @@ public record NodeStatus(
                 null);
     }
 
-    /** The same with more to say. */
+    /** Returns a copy of this status with {@code more} appended to the reason. */
     public NodeStatus because(String more) {
         return new NodeStatus(
                 state,
@@ -87,7 +87,7 @@ public record NodeStatus(
                 copyPercent);
     }
 
-    /** The same with its disk. */
+    /** Returns a copy of this status with the given disk status. */
     public NodeStatus with(DiskStatus known) {
         return new NodeStatus(
                 state,

@@ -1,6 +1,6 @@
 package io.shareddb.cluster.peer;
 
-/** Says how this node does. Thread-safe, does not block. */
+/** Provides this node's current status. Thread-safe and non-blocking. */
 @FunctionalInterface
 public interface NodeStatusSource {
     NodeStatus status();

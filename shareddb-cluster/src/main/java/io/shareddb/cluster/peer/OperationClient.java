@@ -4,19 +4,21 @@ import io.shareddb.cluster.member.PeerAddress;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Asks other nodes to do something. Thread-safe, never blocks; every answer comes within a time limit or fails: with
- * {@link OperationException} if nothing was done, with {@link PeerException} if that is not known.
+ * Requests operations from other nodes. Thread-safe and non-blocking.
+ *
+ * <p>Every stage completes within a timeout. It fails with {@link OperationException} if the operation was not
+ * performed, and with {@link PeerException} if the outcome is unknown.
  */
 public interface OperationClient {
-    /** Asks the leader to hand over; takes some seconds. */
+    /** Asks the leader to transfer leadership, which can take a few seconds. */
     CompletionStage<TransferResult> transfer(PeerAddress leader, TransferRequest request);
 
-    /** Asks a node to leave leadership to others. */
+    /** Asks a node to start or cancel a drain. */
     CompletionStage<DrainRequest> drain(PeerAddress address, DrainRequest request);
 
     /** Asks the leader to remove a node. */
     CompletionStage<RemoveRequest> remove(PeerAddress leader, RemoveRequest request);
 
-    /** Asks to be taken in; any member passes it on to the leader. */
+    /** Asks to join the cluster. Any member forwards the request to the leader. */
     CompletionStage<JoinResult> join(PeerAddress address, JoinRequest request);
 }

@@ -1,6 +1,9 @@
 package io.shareddb.cluster.peer;
 
-/** What somebody asked of the cluster was not done; nothing changed. The message says why and what to do. */
+/**
+ * Thrown when a cluster operation was not performed and nothing was changed. The message states the reason and the
+ * remedy.
+ */
 public final class OperationException extends RuntimeException {
     public OperationException(String message) {
         super(message);

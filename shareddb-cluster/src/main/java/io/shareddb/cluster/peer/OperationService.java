@@ -3,24 +3,24 @@ package io.shareddb.cluster.peer;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What can be asked of a node. Thread-safe, does not block; every stage fails with {@link OperationException} if
- * nothing was done.
+ * The cluster operations that a node offers. Thread-safe and non-blocking. Every stage fails with
+ * {@link OperationException} if the operation was not performed.
  */
 public interface OperationService {
-    /** Lets another node lead. */
+    /** Transfers leadership to another node. */
     CompletionStage<TransferResult> transfer(TransferRequest request);
 
     /**
-     * Makes a node leave leadership to others, or takes that back.
+     * Starts or cancels the drain of a node. A drained node leaves leadership to other nodes.
      *
-     * @return completes with {@code request}
+     * @return a stage that completes with {@code request}
      */
     CompletionStage<DrainRequest> drain(DrainRequest request);
 
     /**
-     * Removes a node from the cluster, for good.
+     * Permanently removes a node from the cluster. Idempotent.
      *
-     * @return completes with {@code request} when that is decided; can be repeated
+     * @return a stage that completes with {@code request} when the removal is committed
      */
     CompletionStage<RemoveRequest> remove(RemoveRequest request);
 }

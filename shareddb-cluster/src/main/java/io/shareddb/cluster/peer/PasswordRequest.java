@@ -1,14 +1,14 @@
 package io.shareddb.cluster.peer;
 
 /**
- * Gives an account a new password, and makes the account with all privileges if there is none.
+ * A request to set an account's password. If the account does not exist, it is created with all privileges.
  *
- * @param user its name
- * @param host whom it is for, as in {@code user@host}
- * @param password the new one
+ * @param user the user name
+ * @param host the host part of {@code user@host}
+ * @param password the new password
  */
 public record PasswordRequest(String user, String host, String password) {
-    /** Without the password. */
+    /** Returns {@code user@host}, omitting the password. */
     @Override
     public String toString() {
         return user + "@" + host;

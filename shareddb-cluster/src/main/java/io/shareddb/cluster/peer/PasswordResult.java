@@ -1,8 +1,8 @@
 package io.shareddb.cluster.peer;
 
 /**
- * What became of a {@link PasswordRequest}.
+ * The result of a {@link PasswordRequest}.
  *
- * @param created there was no such account before
+ * @param created whether the account had to be created
  */
 public record PasswordResult(boolean created) {}

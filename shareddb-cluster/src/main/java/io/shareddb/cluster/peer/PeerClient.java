@@ -6,21 +6,21 @@ import io.shareddb.cluster.member.PeerAddress;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Asks other nodes. Thread-safe, never blocks; every answer comes within a time limit or fails with
+ * Sends requests to other nodes. Thread-safe and non-blocking. Every stage completes within a timeout or fails with
  * {@link PeerException}.
  */
 public interface PeerClient {
-    /** Who is there and how it does. */
+    /** Fetches the identity and status of the node at {@code address}. */
     CompletionStage<PeerReport> report(PeerAddress address);
 
     /**
-     * Asks a node to agree to a formation; it has it on disk when it answers.
+     * Proposes a bootstrap plan to a node. The node persists the plan before it responds.
      *
-     * @return what it has agreed to: {@code plan}, or an earlier one that it is bound by; fails with
-     *     {@link OperationException} if the plan is not for it
+     * @return the plan that the node has accepted: {@code plan}, or an earlier one that still binds it; fails with
+     *     {@link OperationException} if the plan does not apply to the node
      */
     CompletionStage<Membership> propose(PeerAddress address, Membership plan);
 
-    /** Tells a node where this one is now. */
+    /** Notifies a node of this node's current address. */
     CompletionStage<Member> announce(PeerAddress address, Member own);
 }

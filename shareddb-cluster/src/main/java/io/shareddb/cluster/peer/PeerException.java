@@ -1,14 +1,14 @@
 package io.shareddb.cluster.peer;
 
-/** A peer did not answer as asked. */
+/** Thrown when a request to a peer fails. */
 public final class PeerException extends RuntimeException {
-    /** What became of the request. */
+    /** The kind of failure. */
     public enum Reason {
-        /** Nobody answered in time; it may have arrived. */
+        /** No response arrived in time. The peer may still have received the request. */
         UNREACHABLE,
-        /** It does not accept us, or we do not accept it: another secret or authority. */
+        /** One side rejected the other, because the cluster secret or the certificate authority differs. */
         REFUSED,
-        /** It answered something that cannot be, or reported an error of its own. */
+        /** The peer sent an invalid response or reported an internal error. */
         FAILED
     }
 

@@ -8,19 +8,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells another one that knows the secret.
+ * The report that a node sends to an authenticated peer.
  *
- * @param clusterName the name that it was configured with
- * @param clusterSize the number of nodes that it was told to wait for at the first start
- * @param member who and where it is
- * @param agreed what it agreed to form; null: it is fresh
- * @param formed it knows that all members agreed
- * @param found what it found when it looked at its engine; null: not known yet, or it has agreed to something
- * @param adopt the name of the node whose database it was told to begin with; null or empty: none
- * @param status how it does
- * @param log who belongs to the log, as far as it knows that to be decided; null before its log runs
- * @param members where it takes the members to be
- * @param secretFingerprint identifies its current {@code CLUSTER_SECRET}; null if unknown
+ * @param clusterName the cluster name in the node's configuration
+ * @param clusterSize the configured number of nodes to wait for at the first start
+ * @param member the node's identity and addresses
+ * @param agreed the bootstrap plan that the node has accepted, or null for a new node
+ * @param formed whether the node knows that all members have accepted the plan
+ * @param found the result of examining the node's engine, or null if it is not known yet or the node has accepted a
+ *     plan
+ * @param adopt the name of the node whose database is to be adopted; null or empty if not set
+ * @param status the node's status
+ * @param log the latest membership that the node knows to be committed, or null before its log has started
+ * @param members the members' addresses as known to the node
+ * @param secretFingerprint the fingerprint of the node's current {@code CLUSTER_SECRET}, or null if unknown
  */
 public record PeerReport(
         String clusterName,

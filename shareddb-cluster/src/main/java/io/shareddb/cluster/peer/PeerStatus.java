@@ -5,13 +5,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of another member.
+ * The last known status of another member.
  *
- * @param member who and where
- * @param reachable it answered the last time it was asked
- * @param lastKnown its last answer; null when it never answered
- * @param age since that answer; since the first question when it never answered
- * @param problem why it is not reachable; empty when it is
+ * @param member the member's identity and addresses
+ * @param reachable whether the member responded to the last poll
+ * @param lastKnown the last status received, or null if the member has never responded
+ * @param age the time since the last response, or since the first poll if there was no response
+ * @param problem why the member is unreachable, or an empty string if it is reachable
  */
 public record PeerStatus(
         Member member, boolean reachable, @Nullable NodeStatus lastKnown, Duration age, String problem) {}

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks all other members now and then how they do, and learns where they moved to. Thread-safe.
+ * Periodically polls the status of all other members and tracks changes of their addresses. Thread-safe.
  *
- * <p>A member that does not answer at the address that is known for it is looked for at what {@link Discovery} finds.
+ * <p>If a member does not respond at its known address, the poller also tries the addresses from {@link Discovery}.
  */
 public final class PeerStatusPoller implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PeerStatusPoller.class);
@@ -41,14 +41,14 @@ public final class PeerStatusPoller implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final Consumer<PeerReport> listener;
     private final Map<NodeId, Known> known = new HashMap<>(); // guarded by this
-    private final Set<PeerAddress> asking = new HashSet<>(); // guarded by this: one question at a time to each
+    private final Set<PeerAddress> asking = new HashSet<>(); // guarded by this; one request per address at a time
     private @Nullable ScheduledFuture<?> timer; // guarded by this
 
     /**
-     * Prepares; nothing is asked before {@link #start} or {@link #poll}.
+     * Creates a poller. No request is sent until {@link #start} or {@link #poll} is called.
      *
-     * @param nanoTime monotonic, nanoseconds
-     * @param listener hears what members of this cluster answer, and of one that goes on in its place; must not block
+     * @param nanoTime a monotonic clock, in nanoseconds
+     * @param listener receives the reports from members of this cluster or of its successor; must not block
      */
     public PeerStatusPoller(
             NodeId own,
@@ -67,7 +67,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         directory.others(own).forEach(member -> known.put(member.id(), new Known(null, now, false, "not polled yet")));
     }
 
-    /** Asks every {@code period} on {@code executor}, which stays the caller's. */
+    /** Starts polling every {@code period} on {@code executor}. The caller keeps ownership of the executor. */
     public synchronized void start(ScheduledExecutorService executor, Duration period) {
         timer = executor.scheduleWithFixedDelay(this::pollSafely, 0, period.toMillis(), TimeUnit.MILLISECONDS);
     }
@@ -80,7 +80,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         }
     }
 
-    /** Asks everybody once; does not wait for the answers. */
+    /** Polls every member once, without waiting for the responses. */
     public void poll() {
         Set<PeerAddress> addresses = new HashSet<>();
         boolean missing = false;
@@ -134,7 +134,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         announce(address, report);
         listener.accept(report);
         if (directory.member(id).isEmpty()) {
-            return; // it is no member, or not yet
+            return; // The node is not a member, or not yet.
         }
         boolean back;
         synchronized (this) {
@@ -146,7 +146,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         }
     }
 
-    /** Tells a member where this node is if it takes it to be elsewhere. */
+    /** Sends this node's address to a member whose report lists an outdated one. */
     private void announce(PeerAddress address, PeerReport report) {
         Optional<Member> mine = directory.member(own);
         boolean elsewhere = report.members().stream()
@@ -168,7 +168,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         lost(address, null, String.valueOf(Failures.cause(failure).getMessage()));
     }
 
-    /** Members that are taken to be there do not answer, but for {@code answering}. */
+    /** Marks all members at {@code address} as unreachable, except {@code answering}. */
     private void lost(PeerAddress address, @Nullable NodeId answering, String problem) {
         for (Member member : directory.others(own)) {
             if (!member.api().equals(address) || member.id().equals(answering)) {
@@ -195,7 +195,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         return state != null && state.reachable();
     }
 
-    /** All other members in order of id. */
+    /** Returns the status of all other members, ordered by id. */
     public List<PeerStatus> statuses() {
         List<PeerStatus> statuses = new ArrayList<>();
         for (Member member : directory.others(own)) {

@@ -3,15 +3,16 @@ package io.shareddb.cluster.peer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the leader to remove a node, for good.
+ * A request to the leader to remove a node permanently.
  *
- * @param node name or id
- * @param force also if too few of the others live to go on without it
- * @param replacing the node asks for itself, and why: it comes back as a new one; null: people ask
+ * @param node the name or id of the node
+ * @param force whether to remove the node even if too few of the remaining nodes are reachable
+ * @param replacing the reason if the node requests its own removal in order to rejoin under a new id, or null for an
+ *     administrator's request
  */
 public record RemoveRequest(
         String node, boolean force, @Nullable String replacing) {
-    /** What people ask. */
+    /** Creates an administrator's request. */
     public RemoveRequest(String node, boolean force) {
         this(node, force, null);
     }

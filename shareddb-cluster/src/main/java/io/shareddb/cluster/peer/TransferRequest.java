@@ -3,9 +3,9 @@ package io.shareddb.cluster.peer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the leader to let another node lead, in order.
+ * A request to the leader for a switchover.
  *
- * @param to name or id of the node that should; null: whichever is best
- * @param force cut off what clients are at if they are at work without a break
+ * @param to the name or id of the new leader, or null for the best candidate
+ * @param force whether to abort client work if client activity never pauses
  */
 public record TransferRequest(@Nullable String to, boolean force) {}

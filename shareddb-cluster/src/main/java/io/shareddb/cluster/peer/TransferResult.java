@@ -3,8 +3,8 @@ package io.shareddb.cluster.peer;
 import io.shareddb.log.NodeId;
 
 /**
- * Leadership has gone to another node, which may need a moment until it takes writes.
+ * The result of a switchover. The new leader may need a moment before it accepts writes.
  *
- * @param leader who leads now
+ * @param leader the new leader
  */
 public record TransferResult(NodeId leader) {}

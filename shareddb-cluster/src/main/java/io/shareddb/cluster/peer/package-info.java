@@ -1,5 +1,5 @@
 /**
- * What nodes tell each other outside the log: who they are and how they do. Start at
+ * The requests and status reports that nodes exchange outside the Raft log. Start at
  * {@link io.shareddb.cluster.peer.PeerClient}.
  */
 @NullMarked

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What would be done with the survivors of a cluster, and the doing. One thread.
+ * Plans and performs the recovery of a cluster that has permanently lost its quorum. Not thread-safe.
  *
- * @param survivors all that take part
- * @param plan the same on all of them
- * @param resumes whether it was begun before, and confirmed
+ * @param survivors all participating nodes
+ * @param plan the plan, which is the same on all survivors
+ * @param resumes whether this recovery continues one that was confirmed and started earlier
  */
 public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resumes) {
     private static final Comparator<Survivor> MOST_ADVANCED = Comparator.comparingLong(
@@ -28,13 +28,13 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
     }
 
     /**
-     * Decides; changes nothing.
+     * Plans a recovery without changing anything.
      *
-     * @param survivors of one cluster, at least one
-     * @param alive other voters that answer
-     * @param successor a random id
-     * @param at the time, for people
-     * @throws RecoveryException if it must not be done
+     * @param survivors at least one node, all from the same cluster
+     * @param alive the other voters that are reachable
+     * @param successor a random id for the new cluster
+     * @param at the current time in human-readable form
+     * @throws RecoveryException if the recovery is unnecessary or unsafe
      */
     public static Recovery of(List<Survivor> survivors, Set<NodeId> alive, String successor, String at) {
         Optional<RecoveryPlan> begun = survivors.stream()
@@ -75,7 +75,7 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
                     + " all, then remove the lost nodes with 'shareddb node remove')");
         }
         if (voters.isEmpty()) {
-            voters = List.of(chosen.id()); // a replica is all that is left
+            voters = List.of(chosen.id()); // Only a replica has survived.
         }
         for (Survivor survivor : survivors) {
             if (!voters.contains(survivor.id())) {
@@ -100,7 +100,7 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
         return new Recovery(survivors, begun, true);
     }
 
-    /** The one with the most advanced log; of those that vote, if any does. */
+    /** Returns the survivor with the most advanced log, preferring voters. */
     private static Survivor chosen(List<Survivor> survivors) {
         Survivor best = survivors.stream().max(MOST_ADVANCED).orElseThrow();
         return survivors.stream()
@@ -109,7 +109,7 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
                 .orElse(best);
     }
 
-    /** Whose log it goes on with. */
+    /** Returns the survivor whose log the new cluster continues. */
     public Survivor chosen() {
         return survivors.stream()
                 .filter(survivor -> survivor.id().equals(plan.chosen()))
@@ -117,14 +117,17 @@ public record Recovery(List<Survivor> survivors, RecoveryPlan plan, boolean resu
                 .orElseThrow();
     }
 
-    /** Members that are not here. */
+    /** Returns the members that do not take part in the recovery. */
     public List<NodeId> lost() {
         return chosen().members().all().stream()
                 .filter(member -> !plan.voters().contains(member))
                 .toList();
     }
 
-    /** Does it. A crash leaves all survivors as they were, or so that doing it again finishes it. */
+    /**
+     * Performs the recovery. After a crash, the survivors are either unchanged or in a state from which a second run
+     * completes it.
+     */
     public void apply() throws IOException {
         for (Survivor survivor : survivors) {
             survivor.note(plan);

@@ -1,6 +1,6 @@
 package io.shareddb.cluster.recovery;
 
-/** It must not be done; nothing was changed. The message says what was found and what to do. */
+/** Thrown when a recovery is refused. Nothing was changed. The message states the problem and the remedy. */
 public final class RecoveryException extends RuntimeException {
     public RecoveryException(String message) {
         super(message);

@@ -21,7 +21,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** The files of a node that does not run and was not lost. Holds its log. One thread. */
+/**
+ * The files of a stopped node that has survived a quorum loss. Keeps the node's Raft log open until closed. Not
+ * thread-safe.
+ */
 public final class Survivor implements AutoCloseable {
     private final String place;
     private final StateStore store;
@@ -38,14 +41,14 @@ public final class Survivor implements AutoCloseable {
     }
 
     /**
-     * Reads everything.
+     * Opens a node's files and reads its entire log.
      *
-     * @param place for people
-     * @param store what it remembers of itself
-     * @param logDirectory of its log, which must not run
-     * @param archiveDirectory of the log's indexes
-     * @param families the kinds of engine that may have written
-     * @throws RecoveryException if the node was no member of a cluster, or its log cannot be used
+     * @param place the human-readable location of the files
+     * @param store the node's persistent state
+     * @param logDirectory the directory of the Raft log, which must not be running
+     * @param archiveDirectory the directory of the log's indexes
+     * @param families the position codecs of all engine types that may have written to the log
+     * @throws RecoveryException if the node was not a cluster member, or its log is unusable
      */
     public static Survivor open(
             String place,
@@ -77,47 +80,47 @@ public final class Survivor implements AutoCloseable {
         return log.self();
     }
 
-    /** Where its files are. */
+    /** Returns the human-readable location of the node's files. */
     public String place() {
         return place;
     }
 
-    /** The cluster that it belonged to, or belongs to already. */
+    /** Returns the node's cluster, which may already be the successor if a recovery was interrupted. */
     public Membership membership() {
         return membership;
     }
 
-    /** Where it took the members to be. */
+    /** Returns the members with the addresses that the node last knew. */
     public List<Member> known() {
         return MemberDirectory.remembered(store).orElse(membership.members());
     }
 
-    /** The newest members in its log. */
+    /** Returns the latest membership in the node's log. */
     public Members members() {
         return log.members();
     }
 
-    /** The newest term that it has seen. */
+    /** Returns the highest term that the node has seen. */
     public long term() {
         return Math.max(log.term(), log.last().term());
     }
 
-    /** The last entry of its log. */
+    /** Returns the position of the last entry in the node's log. */
     public Position last() {
         return log.last();
     }
 
-    /** The last transaction in its log, committed or not. */
+    /** Returns the sequence number of the last transaction in the log, whether committed or not. */
     public long seq() {
         return history.seq();
     }
 
-    /** The last transaction that it is known to have taken for committed. */
+    /** Returns the sequence number of the last transaction that the node is known to have considered committed. */
     public long committedSeq() {
         return history.committedSeq();
     }
 
-    /** Why it does not have all the data, whatever its log says; empty if it has. */
+    /** Returns why neither the node's engine nor its log has all the data, or empty if the data is complete. */
     public Optional<String> incomplete() {
         boolean witness =
                 known().stream().anyMatch(member -> member.id().equals(id()) && member.kind() == NodeKind.WITNESS);
@@ -129,17 +132,17 @@ public final class Survivor implements AutoCloseable {
                 .map(what -> what + ", and its Raft log does not start at the first transaction");
     }
 
-    /** What it was in the middle of. */
+    /** Returns the plan of an interrupted recovery, if any. */
     Optional<RecoveryPlan> unfinished() {
         return RecoveryPlan.read(store).filter(plan -> !plan.done());
     }
 
-    /** The first step, on all that take part: from here on none of them starts before all of it is done. */
+    /** Stores the plan. Once an unfinished plan is stored, the node refuses to start until the recovery is complete. */
     void note(RecoveryPlan plan) {
         plan.write(store);
     }
 
-    /** Takes its part; can be repeated. */
+    /** Applies the plan to this node's files. Idempotent. */
     void take(RecoveryPlan plan) throws IOException {
         if (plan.chosen().equals(id())) {
             log.decideMembers(plan.term(), plan.voters());

@@ -1,14 +1,13 @@
 /**
- * A cluster that lost more than half of its voters for good goes on with what is left. Start at {@link
- * io.shareddb.cluster.recovery.Recovery}.
+ * Recovers a cluster that has permanently lost its quorum. Start at {@link io.shareddb.cluster.recovery.Recovery}.
  *
  * <pre>
- * Survivor (files of a stopped node) ──► Recovery.of: who is chosen, what is in doubt ──confirmed──► plan on every disk
- *    ──► members decided in the chosen log ──► every survivor moved to a cluster of a new id ──► plan done
+ * Survivor (files of a stopped node) ──► Recovery.of chooses a log ──confirmed──► plan stored on every node
+ *   ──► new membership written to the chosen log ──► every survivor moved to a new cluster id ──► plan done
  * </pre>
  *
- * <p>The new id keeps the lost nodes out: logs of different ids do not talk, and the new cluster tells nodes of the old
- * one, by the ids that it replaces, that it went on without them.
+ * <p>The new id keeps the lost nodes out, because Raft logs with different cluster ids do not communicate. The new
+ * cluster also reports the ids that it replaces, so nodes of the old cluster learn that they were left out.
  */
 @NullMarked
 package io.shareddb.cluster.recovery;

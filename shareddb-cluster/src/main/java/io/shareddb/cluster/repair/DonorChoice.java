@@ -7,20 +7,21 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** Who can give a copy. Stateless. */
+/** Selects the nodes that can provide a snapshot. Stateless. */
 final class DonorChoice {
     private DonorChoice() {}
 
     /**
-     * Best first: followers with the least lag, so that the leader is not burdened, then the leader.
+     * Returns the possible donors, best first. Followers come first, ordered by lag, to keep the load off the leader.
      *
-     * @param seq what comes before cannot be added to a copy here
+     * @param seq the transaction that a donor must have applied, because this node cannot apply earlier ones on top of
+     *     the snapshot
      */
     static List<Member> candidates(List<PeerStatus> peers, long seq) {
         return upToRank(1, peers, seq);
     }
 
-    /** Those of them whose engines follow: only these can give their files. */
+    /** Returns the possible donors that are followers. Only followers can provide a file snapshot. */
     static List<Member> followers(List<PeerStatus> peers, long seq) {
         return upToRank(0, peers, seq);
     }

@@ -1,8 +1,8 @@
 package io.shareddb.cluster.repair;
 
 /**
- * A node has given up its log and its id. It is to be closed and started again, and comes back as a new member; nothing
- * else is to be done.
+ * Signals that a node has discarded its log and its id. The node only needs to be closed and restarted, and then
+ * rejoins as a new member.
  */
 public final class LogReplacedException extends RuntimeException {
     public LogReplacedException(String message) {

@@ -19,24 +19,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives up a log that cannot serve: it is damaged or gone, or lacks entries that nobody keeps any more. Thread-safe.
+ * Replaces a Raft log that is damaged, is missing, or lacks entries that no node retains any longer. Thread-safe.
  *
  * <pre>
- * wanted ──on disk──► leader is asked to remove this id ──decided by the others──► new id on disk ──► closed, started again, joins
- *                          └─ nobody leads, or too few would be left: waits, and says so
+ * request stored ──► leader asked to remove this id ──committed──► new id stored ──► node restarts and joins
+ *                      └─ no leader, or too few voters would remain: waits and reports the reason
  * </pre>
  *
- * <p>With its log a node has forgotten what it voted for and what it had acknowledged, so it must not speak under its
- * id again. The others remove that one first, by a majority that does not need it; so nodes that are needed for one
- * never forget, and no two at a time do. Every step can be repeated after a crash: a node that finds itself removed
- * while it wants to be replaced has got what it asked for.
+ * <p>A node that has lost its log has forgotten its votes and acknowledgements, so it must never use its id again. A
+ * quorum that does not include the node removes that id first. Therefore a node that is needed for a quorum never
+ * discards its log, and no two nodes do so at the same time.
+ *
+ * <p>Every step can be repeated after a crash. If a node with a pending request finds that it was removed, the request
+ * has succeeded.
  */
 public final class LogReplacement {
     private static final Logger log = LoggerFactory.getLogger(LogReplacement.class);
 
-    /** Asks the leader to remove a node; never blocks, and answers within a time limit. */
+    /** Asks the leader to remove a node. Never blocks, and completes within a timeout. */
     public interface Removal {
-        /** Fails if it is refused, or not known whether it was done. */
+        /** Sends the request. The stage fails if the removal is refused or its outcome is unknown. */
         CompletionStage<RemoveRequest> remove(PeerAddress leader, RemoveRequest request);
     }
 
@@ -51,11 +53,11 @@ public final class LogReplacement {
     private volatile String waits = "looking for the leader";
 
     /**
-     * Goes on with what was wanted before.
+     * Creates an instance that resumes any replacement requested before the last restart.
      *
-     * @param peers what is known of the other members
-     * @param stepDown makes another node lead if this one does; must not block
-     * @param replaced called once, when the new id is on disk; any thread, must not block
+     * @param peers supplies the last known status of the other members
+     * @param stepDown transfers leadership if this node is the leader; must not block
+     * @param replaced called once, on any thread, when the new id is durable; must not block
      */
     public LogReplacement(
             LocalNode local,
@@ -71,7 +73,10 @@ public final class LogReplacement {
         this.wanted = local.replacing();
     }
 
-    /** The log cannot serve. Can be repeated; the first reason counts. Writes to disk. */
+    /**
+     * Requests the replacement of an unusable log, and writes the request to disk. Repeated calls keep the first
+     * reason.
+     */
     public void want(String reason) {
         if (wanted.isPresent()) {
             return;
@@ -91,17 +96,17 @@ public final class LogReplacement {
         }
     }
 
-    /** Whether it is under way. */
+    /** Returns whether a replacement is in progress. */
     public boolean wanted() {
         return wanted.isPresent();
     }
 
-    /** What is done about the log, for people; empty when there is nothing to do. */
+    /** Returns a human-readable status of the replacement, or empty if none is in progress. */
     public Optional<String> status() {
         return wanted.map(reason -> "rejoining with a new id and an empty Raft log, because " + reason + ": " + waits);
     }
 
-    /** Does the next step; now and then, on one thread. */
+    /** Performs the next step. Must be called periodically from a single thread. */
     public void tick() {
         Optional<String> reason = wanted;
         if (reason.isEmpty() || over.get() || !remember(reason.get())) {
@@ -142,7 +147,7 @@ public final class LogReplacement {
         return peer.reachable() && status != null && status.state() == NodeState.LEADING && status.writable();
     }
 
-    /** The others have removed this node's id, which it asked for. Can be repeated. Writes to disk. */
+    /** Handles the requested removal of this node's id by writing a new id to disk. Idempotent. */
     public void removed() {
         if (!wanted() || !over.compareAndSet(false, true)) {
             return;
@@ -152,7 +157,7 @@ public final class LogReplacement {
             replaced.accept(new LogReplacedException(
                     local.id() + " was removed and rejoins as " + next + ": " + wanted.orElse("")));
         } catch (StateException e) {
-            over.set(false); // its disk fails: tried again
+            over.set(false); // The disk write failed, so retry later.
             wait(String.valueOf(e.getMessage()));
         }
     }

@@ -23,12 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces an engine's content with a copy from another node. Thread-safe; one copy at a time.
+ * Replaces an engine's data with a snapshot from another node. Thread-safe; loads one snapshot at a time.
  *
- * <p>Where the engine's files can be replaced, donors are asked for theirs first, and the engine is touched only when
- * all of them are here. Where no donor gives files, they are asked for rows, and the engine is touched only when one
- * has begun to send. When a donor's copy breaks off, the next one is asked, from the beginning: two copies are of two
- * positions, so there is nothing to resume.
+ * <p>If the engine's files can be replaced, a file snapshot is requested first, and the engine is not touched until all
+ * files have arrived. If no donor provides files, a row snapshot is requested, and the engine is not touched until a
+ * donor starts sending.
+ *
+ * <p>If a transfer fails, the next donor starts from the beginning. A transfer cannot be resumed, because two snapshots
+ * are taken at different positions.
  */
 public final class Reseed {
     private static final Logger log = LoggerFactory.getLogger(Reseed.class);
@@ -41,9 +43,9 @@ public final class Reseed {
     private volatile @Nullable Double percent;
 
     /**
-     * Nothing is fetched yet.
+     * Creates an instance without fetching anything.
      *
-     * @param needed the last transaction that a copy must hold, because this node's log begins behind it
+     * @param needed supplies the last transaction that a snapshot must contain, because this node's log starts after it
      */
     public Reseed(Supplier<List<PeerStatus>> peers, LongSupplier needed, SnapshotFetcher fetcher) {
         this.peers = peers;
@@ -51,19 +53,19 @@ public final class Reseed {
         this.fetcher = fetcher;
     }
 
-    /** Whether another node seems able to give a copy now. */
+    /** Returns whether another node currently appears able to provide a snapshot. */
     public boolean possible() {
         return !DonorChoice.candidates(peers.get(), needed.getAsLong()).isEmpty();
     }
 
     /**
-     * Fetches and loads; blocks, for hours if it must.
+     * Fetches and loads a snapshot. Blocks, possibly for hours.
      *
-     * @param target what is loaded: it runs afterwards
-     * @param minSeq a transaction that the copy must hold; 0 for none
-     * @param progress gets a line for people now and then
-     * @return the position of the copy
-     * @throws ReseedException if no donor gave a whole copy; the engine may then hold part of one
+     * @param target the engine to load, which is running afterwards
+     * @param minSeq a transaction that the snapshot must contain, or 0 for none
+     * @param progress periodically receives a human-readable progress message
+     * @return the position of the snapshot
+     * @throws ReseedException if no donor provided a complete snapshot; the engine may then hold partial data
      */
     public EnginePosition load(Target target, long minSeq, Consumer<String> progress) throws InterruptedException {
         long seq = Math.max(minSeq, needed.getAsLong());
@@ -98,7 +100,11 @@ public final class Reseed {
         throw new ReseedException("no other node provided a complete copy: " + String.join("; ", refusals));
     }
 
-    /** @return empty if nobody gave files that fit */
+    /**
+     * Receives a file snapshot from a follower.
+     *
+     * @return the position of the snapshot, or empty if no donor provided compatible files
+     */
     private Optional<EnginePosition> receiveFiles(FileCopies files, long seq, Consumer<String> progress) {
         for (Member donor : DonorChoice.followers(peers.get(), seq)) {
             progress.accept("requesting a file copy from " + donor.name());
@@ -133,18 +139,18 @@ public final class Reseed {
             EnginePosition position = target.ready().snapshotLoader().load(in, at -> tell(donor, at, progress));
             tellLoaded(donor, CopyForm.ROWS, position, started);
             return position;
-        } catch (EngineException e) { // no other donor would help
+        } catch (EngineException e) { // The local engine failed, so another donor would not help.
             throw new ReseedException(
                     "the copy from " + donor.describe() + " could not be loaded: " + e.getMessage(), e);
         }
     }
 
-    /** How much of the copy that is under way is loaded, 0 to 100; empty while there is none. */
+    /** Returns the progress of the current load, 0 to 100, or empty if none is running. */
     public Optional<Double> percent() {
         return Optional.ofNullable(percent);
     }
 
-    /** Breaks off a copy that is under way, and every later one. */
+    /** Aborts the current transfer and all later ones. */
     public void cancel() {
         InputStream in;
         synchronized (this) {
@@ -184,15 +190,15 @@ public final class Reseed {
                 at.bytes() / 1_000_000));
     }
 
-    /** What is loaded. */
+    /** The engine into which a snapshot is loaded. */
     public interface Target {
-        /** Makes the engine ready for rows; may block to start it. */
+        /** Prepares the engine for a row snapshot. May block while the engine starts. */
         Engine ready() throws InterruptedException;
 
-        /** Receives a copy of files; empty if the engine is not to be replaced by files. */
+        /** Returns the receiver for a file snapshot, or empty if the engine's files must not be replaced. */
         Optional<FileCopies> files();
 
-        /** Starts the engine on the files that were received instead of its own; blocks. */
+        /** Replaces the engine's files with the received ones and starts the engine. Blocks. */
         void replaceFiles() throws InterruptedException;
     }
 }

@@ -2,7 +2,7 @@ package io.shareddb.cluster.repair;
 
 import org.jspecify.annotations.Nullable;
 
-/** An engine's content was not replaced; the message says at which donor and why. */
+/** Thrown when a reseed fails. The message names the donor and the cause. */
 public final class ReseedException extends RuntimeException {
     public ReseedException(String message) {
         super(message);
@@ -12,7 +12,10 @@ public final class ReseedException extends RuntimeException {
         super(message, cause);
     }
 
-    /** Returns {@code failure} if a log entry needs its stack trace. A donor that is missing or fails is normal. */
+    /**
+     * Returns {@code failure} if its stack trace should be logged, and null otherwise. A missing or failing donor is
+     * expected and needs no stack trace.
+     */
     public static @Nullable Throwable unlessExpected(@Nullable Throwable failure) {
         return failure instanceof ReseedException ? null : failure;
     }

@@ -5,15 +5,15 @@ import io.shareddb.engine.snapshot.CopyForm;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Gets a copy of another node's engine. Thread-safe. */
+/** Fetches a snapshot of another node's engine. Thread-safe. */
 @FunctionalInterface
 public interface SnapshotFetcher {
     /**
-     * Asks {@code donor} for a copy and waits until it begins to send.
+     * Requests a snapshot from {@code donor} and waits until the transfer starts.
      *
-     * @return what the donor's snapshot source writes; the caller closes it, also to give up; fails where the copy
-     *     breaks off
-     * @throws IOException saying why there is none
+     * @return the output of the donor's snapshot source, on which reads fail if the transfer is interrupted; the caller
+     *     must close it, and may do so early to abort
+     * @throws IOException if the donor provides no snapshot; the message states why
      */
     InputStream open(Member donor, CopyForm form) throws IOException;
 }

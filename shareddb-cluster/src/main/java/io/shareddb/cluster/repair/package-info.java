@@ -1,4 +1,4 @@
-/** Replacing an engine's content with a copy from another node. Start at {@link io.shareddb.cluster.repair.Reseed}. */
+/** Replaces an engine's data with a snapshot from another node. Start at {@link io.shareddb.cluster.repair.Reseed}. */
 @NullMarked
 package io.shareddb.cluster.repair;
 

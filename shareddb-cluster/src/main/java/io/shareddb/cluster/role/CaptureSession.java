@@ -2,16 +2,16 @@ package io.shareddb.cluster.role;
 
 import java.util.concurrent.CompletionStage;
 
-/** The engine's transactions on their way into the log. Thread-safe. */
+/** A session that appends the engine's transactions to the Raft log. Thread-safe. */
 public interface CaptureSession extends AutoCloseable {
     /**
-     * Opens the epoch in the log. Transactions are appended only after the entry that opens it.
+     * Appends the entry that opens the epoch. Transactions are appended only after that entry.
      *
-     * @return completes once that entry is on a majority's disks; fails when it was not confirmed
+     * @return a stage that completes once the entry is durable on a quorum, and fails if the entry was not confirmed
      */
     CompletionStage<Void> openEpoch();
 
-    /** Acknowledges nothing any more and disconnects; idempotent, does not wait for the log. */
+    /** Stops acknowledging transactions and disconnects. Idempotent; does not wait for the log. */
     @Override
     void close();
 }

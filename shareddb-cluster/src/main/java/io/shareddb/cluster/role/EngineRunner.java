@@ -18,20 +18,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the engine's process running. Role thread only; starting is done on another thread. */
+/** Keeps the engine's process running. Role thread only; the engine is started on a worker thread. */
 final class EngineRunner {
     private static final Logger log = LoggerFactory.getLogger(EngineRunner.class);
 
-    /** So long after an engine ended, all sessions know what they lost with it. */
+    /** The time after an engine exit by which all sessions have detected their lost statements. */
     private static final Duration SESSIONS_NOTICE = Duration.ofMillis(100);
 
-    /** What can be done with the engine now. */
+    /** The availability of the engine. */
     enum Condition {
-        /** Does not run. */
+        /** The engine is not running. */
         DOWN,
-        /** Is being started or loaded. */
+        /** The engine is being started or loaded. */
         BUSY,
-        /** Answers. */
+        /** The engine is running and responds. */
         READY
     }
 
@@ -43,7 +43,7 @@ final class EngineRunner {
     private record Busy() implements State {}
 
     /**
-     * An engine that has started and answers.
+     * An engine that has started and responds.
      *
      * @param anew whether the engine started with an empty data directory and has not followed since
      * @param incomplete the reason why its data must be replaced, or null
@@ -62,7 +62,7 @@ final class EngineRunner {
     private final Runnable wake;
     private State state = new Down();
     private boolean tried;
-    private int generation; // what an earlier process or job reports does not count
+    private int generation; // Used to ignore results from earlier processes and jobs.
     private int endings;
     private String trouble = "";
     private volatile Optional<EngineInfo> info = Optional.empty();
@@ -87,7 +87,7 @@ final class EngineRunner {
         return state instanceof Running;
     }
 
-    /** The engine that answers; only while {@link #ready}. */
+    /** Returns the running engine. May be called only while {@link #ready} returns true. */
     Engine engine() {
         if (!(state instanceof Running running)) {
             throw new EngineException("the engine is not running");
@@ -95,53 +95,53 @@ final class EngineRunner {
         return running.engine();
     }
 
-    /** It was empty when it was started, and has not followed yet. */
+    /** Returns whether the engine started empty and has not followed since. */
     boolean madeAnew() {
         return state instanceof Running running && running.anew();
     }
 
-    /** Why its content must be replaced before anything else; null when it need not be. */
+    /** Returns why the engine's data must be replaced before any other step, or null if the data is complete. */
     @Nullable
     String incomplete() {
         return state instanceof Running running ? running.incomplete() : null;
     }
 
-    /** At least one start ended, well or not. */
+    /** Returns whether at least one start attempt has finished, successfully or not. */
     boolean tried() {
         return tried;
     }
 
-    /** Starts that failed in a row. */
+    /** Returns the number of consecutive failed starts. */
     int failures() {
         return backOff.failures();
     }
 
-    /** Why its data are taken for broken; empty while they are not. */
+    /** Returns why the engine's data is considered corrupt, or empty if it is not. */
     Optional<String> broken() {
         return engineFailures.verdict();
     }
 
-    /** Why it does not run; empty when nothing went wrong. */
+    /** Returns why the engine is not running, or an empty string if nothing failed. */
     String trouble() {
         return trouble;
     }
 
-    /** Which engine it was at the last start; thread-safe. */
+    /** Returns the engine's description from its last start. Thread-safe. */
     Optional<EngineInfo> info() {
         return info;
     }
 
-    /** Grows with each start and each end. */
+    /** Returns a counter that increases whenever the engine starts or stops. */
     int generation() {
         return generation;
     }
 
-    /** How often it has ended by itself. */
+    /** Returns the number of unexpected exits of the engine. */
     int endings() {
         return endings;
     }
 
-    /** Starts it on another thread, unless it is too early for another try. */
+    /** Starts the engine on a worker thread, unless the back-off has not elapsed yet. */
     void start() {
         if (!backOff.due(wake)) {
             return;
@@ -157,13 +157,14 @@ final class EngineRunner {
     }
 
     /**
-     * Runs a job that replaces the content.
+     * Runs a job that replaces the engine's data.
      *
-     * @param job leaves the engine running and prepared
-     * @param done told on the role's thread: null or what went wrong
+     * @param job the job, which must leave the engine running and prepared
+     * @param done called on the role thread when the job has finished
      */
     void reload(Callable<Engine> job, Outcome done) {
-        // Not asked again: loading replaces the accounts too, which ends sessions that a pool may still hand out.
+        // Reuse the known engine info. Loading replaces the accounts too, which closes sessions that a pool may still
+        // hand out.
         run(
                 () -> {
                     Engine loaded = job.call();
@@ -173,7 +174,7 @@ final class EngineRunner {
                 done);
     }
 
-    /** Told how a job ended. */
+    /** Receives the outcome of a job: null on success, otherwise the failure. */
     @FunctionalInterface
     interface Outcome {
         void ended(@Nullable Throwable failure);
@@ -196,7 +197,7 @@ final class EngineRunner {
     private void ended(int mine, @Nullable Running started, @Nullable Throwable failure) {
         tried = true;
         if (started == null) {
-            process.kill(); // whatever is left of it
+            process.kill(); // Clean up any remaining process.
             state = new Down();
             if (process.hasRoom()) {
                 engineFailures.doesNotStart(failure);
@@ -233,7 +234,7 @@ final class EngineRunner {
         wake.run();
     }
 
-    /** It follows: the next failure is the first one again. */
+    /** Records that the engine is following, which resets the back-off. */
     void worked() {
         if (state instanceof Running running) {
             state = new Running(running.engine(), running.info(), false, running.incomplete());
@@ -241,14 +242,14 @@ final class EngineRunner {
         backOff.succeeded();
     }
 
-    /** {@code kill -9}; it is started again without a pause. */
+    /** Kills the engine like {@code kill -9}. It is restarted without a back-off. */
     void kill() {
         generation++;
         state = new Down();
         process.kill();
     }
 
-    /** Ends it for good. */
+    /** Stops the engine permanently. */
     void stop(Duration grace) {
         boolean wasReady = ready();
         generation++;
@@ -260,14 +261,17 @@ final class EngineRunner {
         }
     }
 
-    /** A prepared engine in an empty data directory; blocks, for jobs only. */
+    /** Wipes the data directory, then starts and prepares the engine. Blocks, so only jobs may call it. */
     Engine wipeAndStart() throws InterruptedException {
         process.kill();
         process.wipe();
         return startAgain();
     }
 
-    /** A prepared engine on the files that {@code files} received; blocks, for jobs only. */
+    /**
+     * Installs the files that {@code files} has received, then starts and prepares the engine. Blocks, so only jobs may
+     * call it.
+     */
     Engine replaceAndStart(FileCopies files) throws InterruptedException {
         process.kill();
         files.install();
@@ -282,7 +286,7 @@ final class EngineRunner {
         return fresh;
     }
 
-    /** Null, or why its content must be replaced. */
+    /** Prepares the engine, and returns why its data must be replaced, or null if the data is complete. */
     private static @Nullable String prepare(Engine engine) {
         try {
             engine.prepare();

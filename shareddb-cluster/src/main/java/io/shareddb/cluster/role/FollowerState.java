@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out what an engine holds and lets it follow the history. Role thread only, but for {@link #progress}.
+ * Reconciles the engine's data with the transaction history and makes the engine follow. Role thread only, except for
+ * {@link #progress}.
  *
- * <p>Whatever happened to the engine ends what is known of it: then it is compared again.
+ * <p>Any disruption of the engine invalidates the result, so the data is then reconciled again.
  */
 final class FollowerState {
     private static final Logger log = LoggerFactory.getLogger(FollowerState.class);
@@ -42,7 +43,7 @@ final class FollowerState {
         UNVERIFIED,
         /** The data is a prefix of the history. */
         VERIFIED,
-        /** The data continues beyond the history. The engine cannot follow, so it must lead or be compared again. */
+        /** The data extends beyond the history. The engine cannot follow, so it must lead or be compared again. */
         AHEAD
     }
 
@@ -89,22 +90,25 @@ final class FollowerState {
         this.crashes = new ApplierCrashes(role.thread());
     }
 
-    /** Its content was found to belong to the history, and nothing happened to it since. */
+    /** Returns whether the engine's data has been reconciled with the history, and the result is still valid. */
     boolean compared() {
         return content != Content.UNVERIFIED;
     }
 
-    /** It holds more than the history, and cannot follow: it must lead first, or be judged again. */
+    /**
+     * Returns whether the engine is ahead of the history. Such an engine cannot follow until it has led or been
+     * reconciled again.
+     */
     boolean ahead() {
         return content == Content.AHEAD;
     }
 
-    /** It was to lead, could have gone on, and failed. */
+    /** Counts a failed promotion of an engine that is ahead of the log. */
     void aheadInVain() {
         aheadInVain += ahead() ? 1 : 0;
     }
 
-    /** What it held beyond is in the history now: it leads. */
+    /** Records a completed promotion. Any transactions by which the engine was ahead are now in the history. */
     void arrived() {
         if (ahead()) {
             plan.ahead(null);
@@ -113,22 +117,22 @@ final class FollowerState {
         aheadInVain = 0;
     }
 
-    /** Tries that failed in a row. */
+    /** Returns the number of consecutive failed attempts to follow. */
     int failures() {
         return checks.failures();
     }
 
-    /** How far the engine was at the last look; thread-safe. */
+    /** Returns the engine's progress at the last poll. Thread-safe. */
     Progress progress() {
         return watch.progress();
     }
 
-    /** The engine has not answered for so long that others do its work. */
+    /** Returns whether the engine has been unresponsive for so long that other nodes should take over its work. */
     boolean silent() {
         return watch.silent(role.settings().silence());
     }
 
-    /** Tells whether the applier has work, but has finished none for a long time. */
+    /** Returns whether the applier has pending work, but has not finished a transaction for a long time. */
     boolean stalled() {
         return compared() && watch.stalled();
     }
@@ -139,31 +143,33 @@ final class FollowerState {
                 + " s: the transaction is large, or a session on this engine holds a lock";
     }
 
-    /** That, in words. */
+    /** Returns the status message for an unresponsive engine. */
     String silence() {
         return "the engine has not answered for " + role.settings().silence().toMillis() + "ms";
     }
 
-    /** The engine has not answered for so long that another process may do better. */
+    /** Returns whether the engine has been unresponsive for so long that it should be restarted. */
     boolean hangs() {
         return watch.silent(role.settings().unresponsive());
     }
 
-    /** Why the applier stopped; null while it runs. */
+    /** Returns why the applier stopped, or null while it is running. */
     @Nullable
     String stopped() {
         return watch.stopped();
     }
 
     /**
-     * @param following its applier should run
-     * @param answers runs when the engine has answered
+     * Polls the engine's state.
+     *
+     * @param following whether the applier is expected to be running
+     * @param answers called when the engine has responded
      */
     void look(boolean following, Runnable answers) {
         watch.look(role.runner().engine(), following && !ahead(), answers, role.wake());
     }
 
-    /** Its applier works, and there is an answer how far it is: it gets as many hands as serve it best. */
+    /** Switches between serial and parallel apply, based on lag. Called when the engine has reported its progress. */
     void keepUp() {
         if (ahead() || watch.stopped() != null) {
             return;
@@ -179,7 +185,7 @@ final class FollowerState {
                     committed);
             try {
                 role.runner().engine().applyInParallel(parallel);
-            } catch (RuntimeException e) { // it is seen to have stopped, and follows again
+            } catch (RuntimeException e) { // The next poll detects the stopped applier and restarts it.
                 log.warn(
                         "{}: cannot change the applier's mode: {}", role.parts().own(), FailureText.of(e));
             }
@@ -187,21 +193,21 @@ final class FollowerState {
         });
     }
 
-    /** Another process runs, or none. */
+    /** Discards everything known about the engine, because its process has stopped or been replaced. */
     void forget() {
         content = Content.UNVERIFIED;
         watch.forget();
         settlement.restart();
     }
 
-    /** The engine may have written something of its own, or what it holds beyond the history must be judged again. */
+    /** Requires a new reconciliation, because the engine may have local writes or may still be ahead of the history. */
     void interrupted() {
         content = Content.UNVERIFIED;
         settlement.restart();
         watch.follows();
     }
 
-    /** The engine neither follows nor leads: finds out what it holds. */
+    /** Reconciles an engine that neither follows nor leads, and returns whether another step is due immediately. */
     boolean begin(RoleInputs.Snapshot now) {
         if (!checks.due(role.wake())) {
             return false;
@@ -221,7 +227,7 @@ final class FollowerState {
             rebuild.requestIfDiverged(e);
             if (checks.failures() % role.settings().patience() == 0
                     && role.runner().ready()) {
-                role.runner().kill(); // a fresh process may do better
+                role.runner().kill(); // A restart may fix the problem.
             }
             return true;
         }
@@ -260,12 +266,12 @@ final class FollowerState {
         return true;
     }
 
-    /** Whether the engine may not follow now, since its process ends over what comes after {@code from}. */
+    /** Returns whether the engine must not follow now, because it crashes on the transaction after {@code from}. */
     private boolean endsOverNext(EnginePosition from) {
         TransactionArchive archive = role.parts().archive();
         long seq = archive.resolve(from).nextSeq();
         if (seq > archive.committed().seq()) {
-            crashes.forget(); // there was nothing to apply
+            crashes.forget(); // There was nothing to apply.
             return false;
         }
         if (crashes.isAnother(seq, role.runner().endings())) {
@@ -289,13 +295,14 @@ final class FollowerState {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "seq=" + seq;
-        } catch (RuntimeException e) { // old or damaged files of the log: they are reported where they are needed
+        } catch (RuntimeException e) { // The log segment is old or damaged. Code that needs it reports the error.
             return "seq=" + seq;
         }
     }
 
     private boolean goAhead(Verdict.Ahead beyond, EngineState state) {
-        if (aheadInVain >= role.settings().patience()) { // it does not go on where the log ends, or nobody can read it
+        // The engine's extra transactions do not continue the log, or cannot be read.
+        if (aheadInVain >= role.settings().patience()) {
             rebuild.request(beyond.what() + " and cannot be appended to it");
             return true;
         }
@@ -310,15 +317,17 @@ final class FollowerState {
         return true;
     }
 
-    /** The applier stopped. */
+    /** Returns whether the applier has stopped. */
     boolean brokeOff() {
         return watch.stopped() != null;
     }
 
-    /** Again, then in a fresh process, then from a copy. */
+    /**
+     * Recovers from a stopped applier. Repeated stops escalate from a retry to an engine restart and then to a reseed.
+     */
     void again() {
         String why = watch.stopped();
-        if (watch.errant()) { // its commit waits for ever and keeps its locks; a restart rolls it back
+        if (watch.errant()) { // The errant commit would hold its locks forever. A restart rolls it back.
             log.warn("{}: {}; restarting the engine", role.parts().own(), why);
             content = Content.UNVERIFIED;
             watch.follows();
@@ -334,7 +343,7 @@ final class FollowerState {
         }
         content = Content.UNVERIFIED;
         watch.follows();
-        if (!applierStops.isFirst()) { // something in the engine may be in the way, such as a stuck commit
+        if (!applierStops.isFirst()) { // Something in the engine, such as a stuck commit, may block the applier.
             role.runner().kill();
             return;
         }
@@ -349,7 +358,7 @@ final class FollowerState {
         }
     }
 
-    /** Counts how often the applier stopped without getting any further in between. */
+    /** Counts consecutive applier stops without progress in between. */
     private static final class ApplierStops {
         private static final int PATIENCE = 2;
 
@@ -367,7 +376,7 @@ final class FollowerState {
             return times == 1;
         }
 
-        /** Nothing but a fresh copy will help. */
+        /** Returns whether only a reseed can help. */
         boolean isHopeless() {
             return times > PATIENCE;
         }

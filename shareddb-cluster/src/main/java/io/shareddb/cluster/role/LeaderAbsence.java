@@ -7,22 +7,22 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** For how long this node has known of no leader, from what its role says. Thread-safe. */
+/** Tracks how long this node has been without a known leader, based on its role updates. Thread-safe. */
 public final class LeaderAbsence implements Consumer<RoleView> {
     private final LongSupplier nanoTime;
     private volatile @Nullable Long sinceNanos;
 
     /**
-     * There is none from now on.
+     * Creates a tracker that starts without a known leader.
      *
-     * @param nanoTime monotonic, nanoseconds
+     * @param nanoTime a monotonic clock, in nanoseconds
      */
     public LeaderAbsence(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.sinceNanos = nanoTime.getAsLong();
     }
 
-    /** A change of the role; one thread. */
+    /** Handles a role update. Must be called from a single thread. */
     @Override
     public void accept(RoleView view) {
         if (view.leader().isPresent()) {
@@ -32,7 +32,7 @@ public final class LeaderAbsence implements Consumer<RoleView> {
         }
     }
 
-    /** Empty while a leader is known. */
+    /** Returns how long no leader has been known, or empty while one is known. */
     public Optional<Duration> duration() {
         Long since = sinceNanos;
         return since == null ? Optional.empty() : Optional.of(Duration.ofNanos(nanoTime.getAsLong() - since));

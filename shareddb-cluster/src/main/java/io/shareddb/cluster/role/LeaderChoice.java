@@ -15,16 +15,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Who should lead instead of this node. Stateless. */
+/** Selects the nodes that should lead instead of this node. Stateless. */
 final class LeaderChoice {
     static final double LAG_SECONDS = 3;
 
     private LeaderChoice() {}
 
     /**
-     * Voters that can take over, best first: those whose engine follows, then those that are not known to be in
-     * trouble. Within each group, a node whose applier lags comes last, and more of the log is better. While one
-     * follows whose engine is of an older series, those with newer ones are left out.
+     * Returns the voters that can take over, best first. Voters whose engine follows come first, then voters with no
+     * known problem. Within each group, voters with a lagging applier come last, and a higher match index wins.
+     *
+     * <p>If a following voter has an engine of an older series, voters with a newer series are excluded.
      */
     static List<NodeId> candidates(NodeId own, LogState log, List<PeerStatus> peers) {
         Map<NodeId, Integer> troubles = new HashMap<>();
@@ -45,14 +46,14 @@ final class LeaderChoice {
                 .toList();
     }
 
-    /** Tells whether the applier of {@code node} is so far behind that writes would wait noticeably for it. */
+    /** Returns whether the applier of {@code node} is so far behind that writes would wait noticeably for it. */
     static boolean lags(NodeId node, List<PeerStatus> peers) {
         return lastStatus(node, peers)
                 .filter(status -> status.lagSeconds() >= LAG_SECONDS)
                 .isPresent();
     }
 
-    /** Tells whether {@code node} has reported a disk that takes no writes. */
+    /** Returns whether {@code node} has reported a disk that accepts no writes. */
     static boolean lacksRoom(NodeId node, List<PeerStatus> peers) {
         return lastStatus(node, peers)
                 .map(NodeStatus::disk)
@@ -67,16 +68,16 @@ final class LeaderChoice {
                 .map(PeerStatus::lastKnown);
     }
 
-    /** Whether {@code candidate} said last that its engine follows and that it has room. */
+    /** Returns whether {@code candidate} last reported a following engine and enough disk space. */
     static boolean isReady(NodeId candidate, List<PeerStatus> peers) {
         return peers.stream().anyMatch(peer -> peer.member().id().equals(candidate) && trouble(peer) == 0);
     }
 
     /**
-     * Whether an engine should not lead because another node could whose engine is of an older series: older engines do
-     * not follow newer ones for sure.
+     * Returns why this node should not lead if a voter with an older engine series could lead instead. An older engine
+     * is not guaranteed to replicate from a newer one.
      *
-     * @param engine this node's
+     * @param engine this node's engine
      */
     static Optional<String> tooNew(Optional<EngineInfo> engine, NodeId own, LogState log, List<PeerStatus> peers) {
         Optional<EngineVersion> oldest = oldest(own, log, peers);
@@ -86,7 +87,7 @@ final class LeaderChoice {
                         + oldest.map(EngineVersion::toString).orElse(""));
     }
 
-    /** Of the other voters that are ready to lead. */
+    /** Returns the oldest engine version among the other voters that are ready to lead. */
     private static Optional<EngineVersion> oldest(NodeId own, LogState log, List<PeerStatus> peers) {
         return peers.stream()
                 .filter(peer -> log.voters().contains(peer.member().id())
@@ -106,7 +107,9 @@ final class LeaderChoice {
                 .map(engine -> engine.kind().version());
     }
 
-    /** 0: ready to lead; 1: not known, or has no room for writes; 2: cannot. */
+    /**
+     * Ranks a peer: 0 if it is ready to lead, 1 if its state is unknown or its disk is full, and 2 if it cannot lead.
+     */
     private static int trouble(PeerStatus peer) {
         if (peer.member().kind() == NodeKind.WITNESS) {
             return 2;

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's time as a leader: the way there, the time itself, and its end. Role thread only. */
+/** Manages this node's leadership, from promotion to demotion. Role thread only. */
 final class LeaderState {
     private static final Logger log = LoggerFactory.getLogger(LeaderState.class);
 
-    /** How long leadership is offered to others after a failure here before this node tries again itself. */
+    /** How long this node offers leadership to other nodes after a failure, before it retries its own promotion. */
     private static final Duration GIVE_AWAY = Duration.ofSeconds(3);
 
     private static final Duration SOON = Duration.ofMillis(50);
@@ -42,7 +42,7 @@ final class LeaderState {
     private long capturedIndex;
     private long leadingSinceNanos;
     private @Nullable Failure lastFailure;
-    private int openTimeouts; // since this node last became writable
+    private int openTimeouts; // Counted since this node last became writable.
 
     LeaderState(
             RoleContext role, LeadershipTransfer handOver, FollowerState following, Rebuild rebuild, LeaderSync sync) {
@@ -54,27 +54,28 @@ final class LeaderState {
         this.grouping = new CommitGrouping(role.thread());
     }
 
-    /** The way that was begun, whether it has reached its end or not; null when none was. */
+    /** Returns the current promotion, whether complete or not, or null if none was started. */
     @Nullable
     Promotion takeover() {
         return takeover;
     }
 
-    /** Its engine does not follow for the sake of leading. */
+    /** Returns whether the engine has stopped following in order to lead. */
     boolean stoppedFollowing() {
         Promotion current = takeover;
         return current != null && current.stoppedFollowing();
     }
 
-    /** Clients may write to the engine. */
+    /** Returns whether clients may write to the engine. */
     boolean isOpen() {
         Promotion current = takeover;
         return current != null && current.opened() && role.runner().ready();
     }
 
     /**
-     * Begins, unless another node should lead or the last try is not decided yet. @return whether there is a step to do
-     * at once
+     * Starts a promotion, unless another node should lead or entries from the last attempt are still uncommitted.
+     *
+     * @return whether another step is due immediately
      */
     boolean begin(RoleInputs.Snapshot now) {
         Optional<String> yields = handOver.yields(now).or(() -> Optional.ofNullable(reasonToYield()));
@@ -84,7 +85,8 @@ final class LeaderState {
         }
         Failure failure = lastFailure;
         if (failure != null && failure.term() == now.leadingTerm()) {
-            boolean anotherProcess = failure.engineGeneration() != role.runner().generation(); // it may do better
+            // A restarted engine may succeed.
+            boolean anotherProcess = failure.engineGeneration() != role.runner().generation();
             long left =
                     anotherProcess ? 0 : failure.retryAtNanos() - role.thread().nanoTime();
             if (left > 0 && !handOver.candidates().isEmpty()) {
@@ -93,7 +95,7 @@ final class LeaderState {
                 return false;
             }
             LogState state = role.parts().log().state();
-            if (state.commitIndex() < state.lastIndex()) { // what the last try appended is not decided yet
+            if (state.commitIndex() < state.lastIndex()) { // Entries from the last attempt are not committed yet.
                 role.thread().schedule(SOON, role.wake());
                 return false;
             }
@@ -114,7 +116,11 @@ final class LeaderState {
         return true;
     }
 
-    /** Goes on with what was begun. @return whether there is another step to do at once */
+    /**
+     * Advances the current promotion or leadership transfer.
+     *
+     * @return whether another step is due immediately
+     */
     boolean advance(RoleInputs.Snapshot now) {
         Promotion current = takeover;
         if (current == null) {
@@ -125,7 +131,7 @@ final class LeaderState {
             return false;
         }
         Promotion.Step step = current.next();
-        if (step == Promotion.Step.STOP_FOLLOWING) { // nothing that follows depends on how far the engine was behind
+        if (step == Promotion.Step.STOP_FOLLOWING) { // The remaining steps do not depend on the engine's lag.
             openingSinceNanos = role.thread().nanoTime();
             role.thread().schedule(openLimit(), role.wake());
         }
@@ -175,7 +181,7 @@ final class LeaderState {
                 role.millisSince(current.startedNanos()));
     }
 
-    /** Why what was begun cannot go on; null when it can, or nothing was. */
+    /** Returns why the promotion or leadership must end, or null if it can continue or was never started. */
     @Nullable
     String reasonToEnd(RoleInputs.Snapshot now) {
         Promotion current = takeover;
@@ -223,7 +229,7 @@ final class LeaderState {
         }
         long index = role.parts().archive().committed().logIndex();
         if (current.next() == Promotion.Step.AWAIT_CAPTURED
-                && index != capturedIndex) { // may be much, and is on its way
+                && index != capturedIndex) { // A large backlog is making progress, so restart the timeout.
             capturedIndex = index;
             openingSinceNanos = role.thread().nanoTime();
             role.thread().schedule(openLimit(), role.wake());
@@ -240,12 +246,17 @@ final class LeaderState {
         return current.stoppedFollowing() ? openLimit() : role.settings().takeover();
     }
 
-    /** Returns the time to become writable. It doubles after each timeout, so that a slow machine can still lead. */
+    /**
+     * Returns the timeout for becoming writable. It doubles after each expiry, so that a slow machine can still lead.
+     */
     private Duration openLimit() {
         return role.settings().open().multipliedBy(1L << Math.min(openTimeouts, MAX_DOUBLINGS));
     }
 
-    /** Fences first; then the engine is made to follow again, by force where commits are stuck in it. */
+    /**
+     * Demotes this node. Fences writes first, then prepares the engine to follow again. Kills the engine if commits are
+     * stuck in it.
+     */
     void end(RoleInputs.Snapshot now, String reason) {
         Promotion former = takeover;
         if (former == null) {
@@ -275,7 +286,7 @@ final class LeaderState {
         }
         former.closeCapture();
         if (!following.compared() || !former.stoppedFollowing()) {
-            return; // it is gone, or it never stopped following
+            return; // The engine has exited, or it never stopped following.
         }
         following.interrupted();
         if (following.silent() || !makeReadOnly(former)) {
@@ -283,7 +294,10 @@ final class LeaderState {
         }
     }
 
-    /** False if commits wait in the engine that nobody will acknowledge. */
+    /**
+     * Makes the engine read-only. Returns false if that fails, or if commits are waiting that will never be
+     * acknowledged.
+     */
     private boolean makeReadOnly(Promotion former) {
         try {
             Engine engine = role.runner().engine();
@@ -304,7 +318,7 @@ final class LeaderState {
         }
     }
 
-    /** The node stops: nothing is acknowledged any more. */
+    /** Stops acknowledging commits, because the node is shutting down. */
     void drop() {
         Promotion current = takeover;
         takeover = null;
@@ -313,7 +327,9 @@ final class LeaderState {
         }
     }
 
-    /** Every now and then, when the engine has answered: it commits as suits those who write. */
+    /**
+     * Tunes group commit and durability for the current writers. Called periodically, after the engine has responded.
+     */
     void look() {
         Promotion current = takeover;
         if (current != null && current.done() && role.runner().ready()) {

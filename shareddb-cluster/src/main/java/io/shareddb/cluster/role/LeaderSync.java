@@ -16,27 +16,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leaves it to the log alone to survive a loss of power: a leading engine need not sync what a majority's logs have on
- * disk. Role thread only.
+ * Decides when the leader's engine may skip syncing its commits. The Raft log alone then provides durability, because a
+ * quorum has each commit on disk. Role thread only.
  *
- * <p>The price: a machine that loses power while its engine leads like that leaves binlog and data behind that need not
- * agree, so the engine is rebuilt. That the machine did lose power is told by its boot id, written down before the
- * first commit without a sync and crossed out when the engine's files have been synced.
+ * <p>If the machine loses power in this mode, the engine's binlog and data may be inconsistent, so the engine must be
+ * reseeded. The boot id detects a power loss: it is stored before the first unsynced commit, and cleared once the
+ * engine's files are synced.
  *
- * <p>Whatever majority comes back must have an engine to rebuild from. Therefore a leader stops syncing only when fewer
- * than the smallest number of voters that could be missing may be in that state themselves, for all it knows; which in
- * a cluster of three means that both others follow, and in a cluster of one that it never stops.
+ * <p>Every quorum that may restart must contain an intact engine to reseed from. The leader therefore stops syncing
+ * only if the other voters that may be unsynced are fewer than the voter failures that the cluster tolerates. In a
+ * cluster of three, both other nodes must be following. A single node never stops syncing.
  */
 final class LeaderSync {
     private static final Logger log = LoggerFactory.getLogger(LeaderSync.class);
 
-    /** Each return to syncing costs a sync of all files, so an unsteady follower must not cause many. */
+    /**
+     * The minimum time to keep syncing after a resume. Each resume syncs all files, so a flapping follower must not
+     * cause many.
+     */
     private static final Duration STAYS_SYNCED = Duration.ofSeconds(10);
 
     private final RoleParts parts;
     private final RolePlan plan;
     private final RoleExecutor thread;
-    private boolean relaxed; // the engine leads without syncing
+    private boolean relaxed; // Whether the engine leads without syncing.
     private long relaxNotBeforeNanos;
 
     LeaderSync(RoleParts parts, RolePlan plan, RoleExecutor thread) {
@@ -45,18 +48,18 @@ final class LeaderSync {
         this.plan = plan;
     }
 
-    /** Whether the engine holds what a loss of power could take from it. */
+    /** Returns whether the engine has unsynced data that a power loss could destroy. */
     boolean pending() {
         return plan.unsyncedBoot() != null;
     }
 
-    /** Whether power was lost while it did: the engine's files cannot be relied on. */
+    /** Returns whether the machine has rebooted with unsynced data, so that the engine's files cannot be trusted. */
     boolean lost() {
         String boot = plan.unsyncedBoot();
         return boot != null && !boot.equals(parts.boot());
     }
 
-    /** The engine leads from now on, and syncs each commit. */
+    /** Resets this policy after a promotion. A new leader starts by syncing each commit. */
     void restart() {
         relaxed = false;
         relaxNotBeforeNanos = thread.nanoTime();
@@ -65,7 +68,7 @@ final class LeaderSync {
     /**
      * Stops syncing when that is safe, and resumes when it is not. Called at each poll while leading.
      *
-     * @param leading since when this node leads
+     * @param leading how long this node has been the leader
      */
     void look(Engine engine, Duration leading) {
         if (!parts.engine().managed() || parts.boot().isEmpty()) {
@@ -85,7 +88,7 @@ final class LeaderSync {
         }
     }
 
-    /** Makes the leading engine sync each commit again, and syncs what it has written. Blocks while the disk works. */
+    /** Makes the leading engine sync each commit again, and syncs its earlier writes. Blocks on disk I/O. */
     void resume(Engine engine) {
         relaxNotBeforeNanos = thread.nanoTime() + STAYS_SYNCED.toNanos();
         if (relaxed) {
@@ -95,7 +98,10 @@ final class LeaderSync {
         }
     }
 
-    /** An answer from before this node led says nothing: whoever gave it may have led in between. */
+    /**
+     * Returns whether enough other voters are known to follow. Reports from before this node's promotion are ignored,
+     * because their sender may have led since.
+     */
     private boolean othersAreSynced(Duration leading) {
         LogState state = parts.log().state();
         List<PeerStatus> peers = parts.peers().get();
@@ -109,14 +115,17 @@ final class LeaderSync {
 
     private static boolean follows(PeerStatus peer, NodeId voter, Duration leading) {
         return peer.member().id().equals(voter)
-                && peer.member().kind() != NodeKind.WITNESS // nothing can be rebuilt from it
+                && peer.member().kind() != NodeKind.WITNESS // A witness cannot provide a snapshot.
                 && peer.reachable()
                 && peer.age().compareTo(leading) < 0
                 && peer.lastKnown() != null
                 && peer.lastKnown().state() == NodeState.FOLLOWING;
     }
 
-    /** Makes up for it; the engine leads no more, or has ended. Blocks for as long as the disk takes. */
+    /**
+     * Syncs the engine's files if they contain unsynced data. Called when the engine no longer skips syncs or has
+     * exited. Blocks on disk I/O.
+     */
     void makeUp() {
         if (pending()) {
             parts.engine().sync();
@@ -124,7 +133,10 @@ final class LeaderSync {
         }
     }
 
-    /** {@link #makeUp} at a planned stop, so that the machine may be started anew. */
+    /**
+     * Calls {@link #makeUp} during a graceful shutdown, so that the machine can be rebooted safely. A failure is only
+     * logged.
+     */
     void tryToMakeUp() {
         try {
             makeUp();

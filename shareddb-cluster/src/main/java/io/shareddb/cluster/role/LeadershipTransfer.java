@@ -20,17 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leadership goes to another node. Role thread only, but for the stages that it returns.
+ * Transfers leadership to another node. Role thread only, except for the stages that it returns.
  *
- * <p>{@link #giveAway} does that at once, where this node cannot lead. {@link #begin} does it in order, without a
- * client noticing more than a pause:
+ * <p>{@link #giveAway} transfers immediately, for a node that cannot lead. {@link #begin} performs a switchover, during
+ * which clients notice only a pause:
  *
  * <pre>
- * NONE → QUIESCING   nothing new begins, what clients are at is finished; 150 ms at most
+ * NONE → QUIESCING   new client work is held while running work finishes; at most 150 ms
  *          ⇅
- *        PAUSED      not all of it was: clients go on for half a second before the next attempt
- *      → CLOSED      nobody writes here any more; the successor gets the rest of the log and is elected
- *      → GONE        it leads; or none does, and this node was asked to leave all the same
+ *        PAUSED      some work did not finish; clients continue for 500 ms before the next attempt
+ *      → CLOSED      writes are closed; the successor receives the rest of the log and is elected
+ *      → GONE        the successor leads, or the transfer failed and this node must leave anyway
  * </pre>
  */
 final class LeadershipTransfer {
@@ -41,29 +41,37 @@ final class LeadershipTransfer {
     private static final Duration PAUSE = Duration.ofMillis(500);
     private static final int ATTEMPTS = 5;
 
-    /** Whoever has led for so long does not fail over what made its predecessor fail. */
+    /**
+     * After leading this long, a node resets the restart back-off: it has outlasted whatever made its predecessor fail.
+     */
     private static final Duration STEADY = Duration.ofSeconds(10);
 
-    /** How long a leader waits for its engine to run again when its leadership was no steady one; longer each time. */
+    /**
+     * The initial time that a leader waits for its engine to restart after a short leadership. It grows with each
+     * failure.
+     */
     private static final Duration RESTART = Duration.ofSeconds(2);
 
     private static final Duration MAX_RESTART = Duration.ofSeconds(16);
 
-    /** A leader whose engine has not come back for so long lets a node lead whose engine is not ready either. */
+    /** After its engine has been down this long, a leader also transfers to a node whose engine is not ready. */
     private static final Duration LAST_RESORT = Duration.ofSeconds(15);
 
     private static final Duration LOOK_FOR_READY = Duration.ofMillis(200);
 
-    /** Attempts that wait for open transactions; later ones leave them to be rolled back, which clients can repeat. */
+    /**
+     * The number of attempts that wait for open transactions. Later attempts let them roll back, and clients can retry
+     * them.
+     */
     private static final int PATIENT_ATTEMPTS = 3;
 
-    /** What happens if it does not go smoothly. */
+    /** The behavior of a switchover that cannot complete smoothly. */
     enum Mode {
-        /** Leadership stays here when clients are at work without a break. */
+        /** Keeps leadership if client activity never pauses. */
         IF_QUIET,
-        /** What clients are at is cut off in the end; leadership stays here only if nobody takes it. */
+        /** Aborts client work after the last attempt. Keeps leadership only if no other node takes it. */
         INSIST,
-        /** This node leads no more, whatever happens. */
+        /** Gives up leadership in any case. */
         LEAVE
     }
 
@@ -84,7 +92,7 @@ final class LeadershipTransfer {
     private final Runnable publish;
     private final BackOff transfers;
     private final BackOff restarts;
-    private long lackingTerm; // in which this node leads without an engine
+    private long lackingTerm; // The term in which this node leads without an engine.
     private long lackingSinceNanos;
     private boolean lookScheduled;
     private boolean transferring;
@@ -100,7 +108,11 @@ final class LeadershipTransfer {
     private final ArrayDeque<NodeId> successors = new ArrayDeque<>();
     private CompletableFuture<NodeId> done = new CompletableFuture<>();
 
-    /** @param publish tells what the role is now */
+    /**
+     * Creates an idle instance.
+     *
+     * @param publish publishes the current role
+     */
     LeadershipTransfer(
             RoleParts parts,
             RoleSettings settings,
@@ -120,7 +132,7 @@ final class LeadershipTransfer {
         this.restarts = new BackOff(thread, RESTART, MAX_RESTART);
     }
 
-    /** Whether another node is asked to lead at this moment. */
+    /** Returns whether a transfer request to another node is in flight. */
     boolean transferring() {
         return transferring;
     }
@@ -129,38 +141,38 @@ final class LeadershipTransfer {
         return phase != Phase.NONE;
     }
 
-    /** Clients wait, for a moment. */
+    /** Returns whether client requests are being held for the switchover. */
     boolean holds() {
         return phase == Phase.QUIESCING || phase == Phase.CLOSED;
     }
 
-    /** Clients do not write here any more. */
+    /** Returns whether this node has stopped accepting writes. */
     boolean closed() {
         return phase == Phase.CLOSED || phase == Phase.GONE;
     }
 
-    /** There is nothing left to do. */
+    /** Returns whether the switchover has finished. */
     boolean gone() {
         return phase == Phase.GONE;
     }
 
-    /** Whether the engine became read-only behind everything that clients had begun. */
+    /** Returns whether all client work finished before the engine became read-only. */
     boolean clean() {
         return clean;
     }
 
-    /** Whether somebody could lead instead, and did not refuse just now. */
+    /** Returns whether another node could lead and the back-off since the last failed transfer has elapsed. */
     boolean due() {
         return !candidates().isEmpty() && transfers.due(wake);
     }
 
-    /** Voters that can take over, best first. */
+    /** Returns the voters that can take over, best first. */
     List<NodeId> candidates() {
         return adoption.mayLead(LeaderChoice.candidates(
                 parts.own(), parts.log().state(), parts.peers().get()));
     }
 
-    /** Why this node should not begin to lead, and somebody else could. */
+    /** Returns why this node should leave leadership to another candidate, or empty if it may lead. */
     Optional<String> yields(RoleInputs.Snapshot now) {
         if (now.draining() && !candidates().isEmpty()) {
             return Optional.of("the node is drained");
@@ -170,28 +182,28 @@ final class LeadershipTransfer {
     }
 
     /**
-     * This node cannot go on leading, and others are asked next.
+     * Records that this node cannot continue as the leader, so that a transfer follows.
      *
-     * @param led for how long clients could write here
-     * @param engineEnded the engine is started again, which takes seconds
+     * @param led how long this node accepted writes
+     * @param engineEnded whether the engine must be restarted, which takes seconds
      */
     void failed(Duration led, boolean engineEnded) {
         if (led.compareTo(STEADY) >= 0) {
             restarts.succeeded();
         } else if (engineEnded) {
-            restarts.failed(); // the next leader's would not last either
+            restarts.failed(); // The next leader's engine would probably fail too.
         }
         transfers.succeeded();
     }
 
-    /** Clients can write here. */
+    /** Records that this node has become writable. */
     void leads() {
         lackingTerm = 0;
     }
 
     /**
-     * This node leads without an engine: a node whose engine is ready should lead instead. While there is none, this
-     * node's own will run again sooner than an election helps.
+     * Steps down because this node's engine is not running, preferring a node whose engine is ready. While there is no
+     * such node, restarting the local engine is faster than an election.
      */
     void giveAwayWithoutEngine(RoleInputs.Snapshot now, String reason) {
         if (!now.leads() || transferring || active() || !restarts.due(wake)) {
@@ -217,7 +229,7 @@ final class LeadershipTransfer {
         }
     }
 
-    /** Somebody else should lead at once; tried again and again while this node does. */
+    /** Transfers leadership immediately. Failed transfers are retried for as long as this node leads. */
     void giveAway(RoleInputs.Snapshot now, String reason) {
         giveAway(now, reason, candidates());
     }
@@ -258,11 +270,11 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Begins in order, or joins what is under way.
+     * Starts a switchover, or joins the one in progress.
      *
-     * @param wanted who should lead; empty: whoever is best
-     * @param told hears of the new leader, who may be another one if elections interfere, or of a
-     *     {@link OperationException}
+     * @param wanted the new leader, or empty for the best candidate
+     * @param told completed with the new leader, which may differ from {@code wanted} if an election interferes, or
+     *     failed with an {@link OperationException}
      */
     void begin(Optional<NodeId> wanted, Mode how, CompletableFuture<NodeId> told) {
         List<NodeId> candidates = candidates();
@@ -319,9 +331,9 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Goes on.
+     * Advances the switchover.
      *
-     * @param open clients may write to the engine
+     * @param open whether clients may write to the engine
      */
     void advance(boolean open) {
         if (phase == Phase.PAUSED && hasLasted(PAUSE)) {
@@ -372,7 +384,7 @@ final class LeadershipTransfer {
         long quiesced = (thread.nanoTime() - phaseSinceNanos) / 1_000_000;
         enter(Phase.CLOSED);
         if (open && runner.ready()) {
-            try { // the capture still acknowledges, so what waits can finish
+            try { // The capture still acknowledges, so pending commits can finish.
                 clean = runner.engine().closeForWrites(mode == Mode.LEAVE ? settings.drain() : settings.close());
             } catch (EngineException e) {
                 clean = false;
@@ -396,7 +408,7 @@ final class LeadershipTransfer {
         }
         CompletableFuture<NodeId> asked = done;
         transfer(to, failure -> {
-            boolean lost = phase != Phase.CLOSED; // the end of leadership was heard of first
+            boolean lost = phase != Phase.CLOSED; // The loss of leadership was reported first.
             if (failure == null) {
                 log.info("{} transferred leadership to {}", parts.own(), to);
                 if (!lost) {
@@ -414,7 +426,7 @@ final class LeadershipTransfer {
         });
     }
 
-    /** Nobody took it. */
+    /** Fails the switchover, because leadership could not be transferred. */
     private void fail(String why) {
         log.warn("{} keeps leadership: {}", parts.own(), why);
         boolean wasClosed = phase == Phase.CLOSED;
@@ -440,14 +452,14 @@ final class LeadershipTransfer {
         }
     }
 
-    /** This node does not lead any more, in order or not. */
+    /** Handles the end of this node's leadership, whether planned or not. */
     void over(RoleInputs.Snapshot now, String reason) {
         if (!active()) {
             return;
         }
         phase = Phase.NONE;
         if (transferring) {
-            return; // that will tell
+            return; // The transfer's callback completes the result.
         }
         Optional<NodeId> leader = now.leader().filter(node -> !node.equals(parts.own()));
         if (leader.isPresent()) {

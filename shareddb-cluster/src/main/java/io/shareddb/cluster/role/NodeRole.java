@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node does, from start to stop: to follow, to lead, to be rebuilt. Thread-safe.
+ * Runs the life cycle of a node with an engine: following, leading and reseeding. Thread-safe.
  *
- * <p>A role does not react to events one by one. It looks at what is so now (who leads, how the engine is, what was
- * asked for), takes the one step that leads there, and looks again. So a step may fail, be repeated, or become
- * pointless half-way, and the next look finds that out. All steps run on one thread; listeners are called on it,
- * outside of locks.
+ * <p>The role is a reconciliation loop and does not react to individual events. It reads the current state (the leader,
+ * the engine's condition, pending requests), performs one step toward the desired state, and repeats. A step may
+ * therefore fail, be repeated or become obsolete, and the next iteration detects that. All steps run on one thread.
+ * Listeners are called on that thread, outside of locks.
  */
 public final class NodeRole implements Role {
     private static final Logger log = LoggerFactory.getLogger(NodeRole.class);
@@ -57,9 +57,9 @@ public final class NodeRole implements Role {
     private final AtomicBoolean queued = new AtomicBoolean();
 
     /**
-     * Prepares; nothing happens before {@link #start}.
+     * Creates a role, which is inactive until {@link #start} is called.
      *
-     * @param thread owned by this role from now on
+     * @param thread the executor, which this role owns from now on
      */
     public NodeRole(RoleParts parts, RoleSettings settings, RoleExecutor thread) {
         this.parts = parts;
@@ -83,7 +83,10 @@ public final class NodeRole implements Role {
         this.description = new RoleDescription(role, handOver, following, leading, rebuild, sync);
     }
 
-    /** Starts the engine, then the log, then does what the log says. Returns at once; once. */
+    /**
+     * Starts the engine and then the Raft log, and follows the log's leadership events. Returns immediately. May be
+     * called only once.
+     */
     @Override
     public void start() {
         thread.execute(() -> {
@@ -103,12 +106,12 @@ public final class NodeRole implements Role {
         publisher.add(listener);
     }
 
-    /** Which engine it is, once it ran. */
+    /** Returns the engine's description, or empty before its first start. */
     Optional<EngineInfo> engineInfo() {
         return runner.info();
     }
 
-    /** How far the engine is; of the last look. */
+    /** Returns the engine's progress as of the last poll. */
     Progress progress() {
         return publisher.view().writable()
                 ? new Progress(parts.archive().committed().seq(), 0)
@@ -171,8 +174,7 @@ public final class NodeRole implements Role {
     }
 
     /**
-     * Hands over and stops the engine: no new writes, what waits is finished, another node leads, then the engine
-     * stops.
+     * Shuts down gracefully: holds new writes, finishes pending ones, transfers leadership, and then stops the engine.
      */
     @Override
     public CompletionStage<Void> stop() {
@@ -206,7 +208,8 @@ public final class NodeRole implements Role {
     }
 
     /**
-     * One step; the next one waits behind what the thread was given meanwhile, such as the news that the engine ended.
+     * Runs one step. The next step is queued behind tasks submitted in the meantime, such as the notification of an
+     * engine exit.
      */
     private void turn() {
         queued.set(false);
@@ -236,12 +239,12 @@ public final class NodeRole implements Role {
             if (following.silent()
                     || following.stalled()
                     || !description.upToDate()
-                    || !following.compared()) { // what it waits for may have come true
+                    || !following.compared()) { // The awaited condition may be true by now.
                 wake();
             }
         }
         if (inputs.now().lacksUpTo() > 0) {
-            wake(); // somebody may have come back with what the log lacks
+            wake(); // A node that has the missing log entries may have returned.
         }
         thread.schedule(settings.poll(), this::poll);
     }

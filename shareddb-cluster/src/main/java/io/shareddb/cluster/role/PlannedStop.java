@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Ends a node in order: leadership goes to another one, what clients wait for is finished, the engine stops. Role
- * thread only.
+ * Shuts a node down gracefully: transfers leadership, finishes pending client work, and stops the engine. Role thread
+ * only.
  */
 final class PlannedStop {
     private final RoleContext role;
@@ -23,10 +23,10 @@ final class PlannedStop {
     }
 
     /**
-     * Goes on.
+     * Advances the shutdown.
      *
-     * @param logStarted there may be something to hand over
-     * @return whether this node does nothing any more
+     * @param logStarted whether the Raft log has started, so that there may be leadership to transfer
+     * @return whether the shutdown is complete
      */
     boolean advance(RoleInputs.Snapshot now, boolean logStarted) {
         boolean leads = now.leads() && logStarted && now.fatal() == null;

@@ -11,11 +11,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way from a following engine to a writable one, for one term, step by step. Role thread only. Each call of
- * {@link #advance} does one step, so that the role can look up between any two and turn round.
+ * Turns a following engine into a writable one for a single term. Role thread only.
+ *
+ * <p>Each call of {@link #advance} performs one step, so that the role can check its state between steps and abort the
+ * promotion.
  */
 final class Promotion {
-    /** The step that comes next; it counts as attempted from the moment it begins. */
+    /** The next step to perform. A step counts as attempted as soon as it starts. */
     enum Step {
         AWAIT_APPLIED,
         STOP_FOLLOWING,
@@ -23,7 +25,7 @@ final class Promotion {
         CONNECT_CAPTURE,
         OPEN_EPOCH,
         AWAIT_EPOCH,
-        /** What the engine holds beyond the history is on its way into the log. */
+        /** Waits until the transactions by which the engine is ahead have reached the log. */
         AWAIT_CAPTURED,
         OPEN_FOR_WRITES,
         DONE
@@ -36,7 +38,7 @@ final class Promotion {
         WRITABLE
     }
 
-    /** How long one step may keep the role from looking up. */
+    /** The longest time that one step may block the role thread. */
     private static final Duration SLICE = Duration.ofMillis(100);
 
     private final long term;
@@ -53,10 +55,10 @@ final class Promotion {
     private volatile @Nullable Throwable captureLost;
 
     /**
-     * Begins; nothing is done yet.
+     * Creates a promotion without performing a step.
      *
-     * @param term this node leads in it and has everything of earlier terms
-     * @param ahead the engine does not follow, and holds more than the history
+     * @param term the term in which this node leads; it has all entries of earlier terms
+     * @param ahead whether the engine is ahead of the history, and therefore not following
      */
     Promotion(long term, RoleParts parts, Engine engine, boolean ahead, long startedNanos, Runnable wake) {
         this.term = term;
@@ -86,27 +88,27 @@ final class Promotion {
         return next == Step.DONE;
     }
 
-    /** The engine may not follow any more. */
+    /** Returns whether the engine may have stopped following. */
     boolean stoppedFollowing() {
         return engineMode != EngineMode.FOLLOWING;
     }
 
-    /** Clients may have written to the engine. */
+    /** Returns whether clients may have written to the engine. */
     boolean opened() {
         return engineMode == EngineMode.WRITABLE;
     }
 
-    /** Why the capture ended by itself; null while it has not. */
+    /** Returns why the capture failed, or null if it has not failed. */
     @Nullable
     Throwable captureLost() {
         return captureLost;
     }
 
     /**
-     * Does the next step.
+     * Performs the next step.
      *
-     * @return false if there is nothing to do before the role is woken
-     * @throws EngineException or another exception if the step failed
+     * @return false if there is nothing to do until the role is woken
+     * @throws EngineException if the step failed; other runtime exceptions are possible too
      */
     boolean advance() {
         switch (next) {
@@ -138,7 +140,7 @@ final class Promotion {
                     throw new IllegalStateException("no binlog capture is running to open epoch " + term);
                 }
                 CompletableFuture<Void> opening = session.openEpoch().toCompletableFuture();
-                epoch = opening; // is done when the role wakes, which the stage that wakes it would not be
+                epoch = opening; // Keep this future: unlike the dependent stage, it is done when the role wakes.
                 var unused = opening.whenComplete((done, failure) -> wake.run());
                 next = Step.AWAIT_EPOCH;
             }
@@ -180,7 +182,7 @@ final class Promotion {
                 .equals(now.position()));
     }
 
-    /** From here on nothing is acknowledged to the engine. Idempotent. */
+    /** Stops acknowledging the engine's commits. Idempotent. */
     void closeCapture() {
         CaptureSession session = capture;
         capture = null;

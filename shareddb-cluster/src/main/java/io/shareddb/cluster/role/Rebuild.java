@@ -18,14 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces the content of an engine that cannot be completed. Role thread only; loading is done on another one.
+ * Replaces the data of an engine that cannot catch up from the log. Role thread only; the data is loaded on a worker
+ * thread.
  *
- * <p>That it is due is on disk before the engine is touched, and until the copy is whole.
+ * <p>The pending reseed is recorded on disk before the engine is touched, and stays recorded until the load is
+ * complete.
  */
 final class Rebuild {
     private static final Logger log = LoggerFactory.getLogger(Rebuild.class);
 
-    /** How long a leader with distrusted data waits for a node that can give it a copy. */
+    /** How long a leader with untrusted data waits for a node that can provide a snapshot. */
     private static final Duration WAIT_FOR_DONOR = Duration.ofSeconds(15);
 
     private final RoleContext role;
@@ -36,7 +38,7 @@ final class Rebuild {
     private OptionalLong distrustedLeadingSince = OptionalLong.empty();
     private Replay replay = Replay.FIRST;
 
-    /** When a replay of the history into an empty engine is tried, beside a copy. */
+    /** Whether a replay of the history into an empty engine is tried before a snapshot, after it, or never. */
     private enum Replay {
         FIRST,
         LAST,
@@ -50,12 +52,12 @@ final class Rebuild {
         this.tries = role.backOff();
     }
 
-    /** Nothing else may be done with the engine before. */
+    /** Returns whether a reseed is pending. The engine must not be used until it is done. */
     boolean due() {
         return plan.reseed() != null;
     }
 
-    /** Why it is due; null when it is not. */
+    /** Returns the reason for the pending reseed, or null if none is pending. */
     @Nullable
     String reason() {
         return plan.reseed();
@@ -68,8 +70,9 @@ final class Rebuild {
     }
 
     /**
-     * The applier does not get beyond {@code seq}. The history itself may be at fault, so a copy that has the next
-     * transaction comes first. The history is replayed only if no node gives one, and only once.
+     * Requests a reseed because the applier cannot get past {@code seq}. The history itself may be at fault, so a
+     * snapshot that contains the next transaction is preferred. The history is replayed only if no node provides one,
+     * and only once.
      */
     void requestForApplier(long seq, String reason) {
         request(reason);
@@ -78,8 +81,8 @@ final class Rebuild {
     }
 
     /**
-     * The engine's process ends whenever it applies the transaction after {@code seq}: only a copy helps, not the
-     * history.
+     * Requests a reseed because the engine crashes whenever it applies the transaction after {@code seq}. Only a
+     * snapshot can help, so the history is not replayed.
      */
     void requestForCrash(long seq, String reason) {
         request(reason);
@@ -87,7 +90,7 @@ final class Rebuild {
         stoppedAt = seq;
     }
 
-    /** Requests it if {@code failure} says that the content is at fault. */
+    /** Requests a reseed if {@code failure} shows that the engine's data has diverged or is incomplete. */
     void requestIfDiverged(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof DivergedException || cause instanceof IncompleteCopyException) {
@@ -98,8 +101,9 @@ final class Rebuild {
     }
 
     /**
-     * Requests it if the engine's data are broken, but never of what is all that is left: another node can give a copy,
-     * or the log holds everything. The log has started.
+     * Requests a reseed if the engine's data is corrupt, and returns whether it did. The last copy of the data is never
+     * discarded: another node must be able to provide a snapshot, or the log must be complete. The log must have
+     * started.
      */
     boolean requestIfBroken(boolean leads) {
         Optional<String> broken = role.runner().broken();
@@ -112,8 +116,8 @@ final class Rebuild {
     }
 
     /**
-     * Decides about data that a loss of power may have damaged. It is rebuilt from a copy or from the log if possible.
-     * If no node has better data, the elected leader keeps its own, and the other nodes then copy it.
+     * Handles data that a power loss may have damaged. The engine is reseeded from a snapshot or from the log if
+     * possible. If no node has better data, the elected leader keeps its own, and the other nodes reseed from it.
      *
      * @return whether a decision was made
      */
@@ -126,7 +130,7 @@ final class Rebuild {
             return false;
         }
         boolean alone = role.parts().log().state().voters().size() == 1;
-        // No follower has ever applied a lone node's log, so that node does not give up its only copy for a replay.
+        // No follower has ever applied a single node's log, so that node does not discard its only copy for a replay.
         if (role.parts().reseed().possible() || (!alone && canReplay(true))) {
             request(reason);
             return true;
@@ -148,9 +152,10 @@ final class Rebuild {
         return true;
     }
 
-    /** Begins when everything that the engine wrote is decided, and not too soon after a failed try.
+    /**
+     * Starts the pending reseed, once the outcome of all the engine's writes is known and the back-off has elapsed.
      *
-     * @param leads this node leads
+     * @param leads whether this node is the Raft leader
      */
     void begin(boolean leads) {
         String reason = plan.reseed();
@@ -161,26 +166,27 @@ final class Rebuild {
         boolean wipe = role.parts().engine().managed() && (tries.failures() > 0 || !runner.ready());
         Engine running = wipe ? null : runner.engine();
         role.trouble().is(reason);
-        boolean inNeed = tries.failures() >= role.settings().patience(); // nobody gave a copy for some time
+        // No node has provided a snapshot for some time.
+        boolean inNeed = tries.failures() >= role.settings().patience();
         boolean replays =
                 switch (replay) {
                     case FIRST -> canReplay(inNeed);
                     case LAST -> (inNeed || !role.parts().reseed().possible()) && canReplay(inNeed);
                     case NEVER -> false;
                 };
-        Optional<FileCopies> files = // the engine may not get on with them
+        Optional<FileCopies> files = // Try files only once, because the engine may not work with them.
                 tries.failures() == 0 ? role.parts().engine().files() : Optional.empty();
         long minSeq = Math.min(stoppedAt + 1, role.parts().archive().committed().seq());
         runner.reload(() -> load(running, replays, files, minSeq), this::ended);
     }
 
     /**
-     * Loads; blocks.
+     * Loads the engine's new data. Blocks.
      *
-     * @param running null: an empty one is to be started
-     * @param replays the relay will send everything to an empty engine
-     * @param files receives files; empty if rows are to be loaded
-     * @param minSeq what the applier stopped at: other followers may be stuck before it as well
+     * @param running the engine to load, or null to start an empty one
+     * @param replays whether the relay is to replay the entire history into an empty engine
+     * @param files the receiver for a file snapshot, or empty to load rows
+     * @param minSeq the transaction on which the applier stopped; other followers may be stuck before it too
      */
     private Engine load(@Nullable Engine running, boolean replays, Optional<FileCopies> files, long minSeq)
             throws InterruptedException {
@@ -196,7 +202,7 @@ final class Rebuild {
         return loaded.engine();
     }
 
-    /** The engine that is loaded: the running one, an empty one, or one on other files. */
+    /** The engine to load: the running one, an empty one, or one that is started on received files. */
     private static final class Loaded implements Reseed.Target {
         private final EngineRunner runner;
         private final @Nullable Engine running;
@@ -232,8 +238,8 @@ final class Rebuild {
     }
 
     /**
-     * A short history that is complete is quicker and surer than a copy, if there is an empty engine to replay it into.
-     * A long one is better than none.
+     * Returns whether the history can be replayed into an empty engine. A short, complete history is faster and more
+     * reliable than a snapshot. A long one is replayed only if {@code however} is set, as a last resort.
      */
     private boolean canReplay(boolean however) {
         RoleParts parts = role.parts();

@@ -11,76 +11,89 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** What a node does, from start to stop. Thread-safe. */
+/** The life cycle of a node, from start to stop. Thread-safe. */
 public interface Role extends AutoCloseable {
-    /** Starts what it needs, then does what the log says. Returns at once; once. */
+    /**
+     * Starts the node's components and follows the Raft log's leadership events. Returns immediately. May be called
+     * only once.
+     */
     void start();
 
-    /** Whom the log tells who leads; also before {@link #start}. */
+    /** Returns the listener for the Raft log's leadership events. May be called before {@link #start}. */
     LeadershipListener leadership();
 
-    /** The role now. */
+    /** Returns the current state of the role. */
     RoleView view();
 
-    /** {@code listener} gets the present view at once, then each change in order; it must not block. */
+    /**
+     * Adds a listener, which receives the current view immediately and then each change in order. The listener must not
+     * block.
+     */
     void addListener(Consumer<RoleView> listener);
 
     /**
-     * Lets another node lead, in order: clients that are connected to any node wait for a moment, and notice nothing
-     * else where their sessions hold nothing that only this node's engine has.
+     * Performs a switchover. Clients on all nodes notice only a short pause, unless their session has state that exists
+     * only on this node's engine.
      *
-     * @param to who should lead; empty: whoever is best
-     * @param insist cut off what clients are at if they are at work without a break
-     * @return completes with the new leader, which may not take writes yet; fails with {@link OperationException}
+     * @param to the new leader, or empty for the best candidate
+     * @param insist whether to abort client work if client activity never pauses
+     * @return a stage that completes with the new leader, which may not accept writes yet, or fails with
+     *     {@link OperationException}
      */
     CompletionStage<NodeId> handOver(Optional<NodeId> to, boolean insist);
 
     /**
-     * Clients have set global variables on this node's engine, which leads: makes them the cluster's.
+     * Replicates the global variables that clients have set on this leader's engine.
      *
-     * @return completes when a majority has them; at once on a node without an engine
+     * @return a stage that completes when a quorum has the variables, or immediately on a node without an engine
      */
     default CompletionStage<Void> recordVariables() {
         return CompletableFuture.completedFuture(null);
     }
 
     /**
-     * Makes this node's engine, which follows, take the cluster's global variables as soon as it has applied
-     * {@code position}, or after {@code limit}.
+     * Applies the cluster's global variables to this follower's engine, as soon as it has applied {@code position} or
+     * {@code limit} has elapsed.
      *
-     * @return completes when it has them; at once where no engine serves
+     * @return a stage that completes when the variables are set, or immediately if no engine is available
      */
     default CompletionStage<Void> adoptVariables(EnginePosition position, Duration limit) {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Completes when this node, which leads, no longer relies on other nodes' engines to survive a loss of power. */
+    /**
+     * Prepares this leader for the removal of a node. The stage completes when the leader no longer relies on other
+     * nodes' engines to survive a power loss.
+     */
     default CompletionStage<Void> prepareRemoval() {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Leaves leadership to others as long as there are any, until this is taken back or the process ends. */
+    /**
+     * Starts or cancels a drain. A drained node leaves leadership to any other node that can lead. The drain also ends
+     * when the process exits.
+     */
     void drain(boolean on);
 
     /**
-     * Replaces what this node's engine holds by a copy of another node's, or by the whole history.
+     * Replaces the data of this node's engine with a snapshot from another node, or by replaying the entire history.
      *
-     * @param reason for people
-     * @return completes when that is due, which the view says from then on; fails with {@link OperationException} if it
-     *     cannot be done now
+     * @param reason the human-readable reason
+     * @return a stage that completes once the reseed is pending and visible in the view, or fails with
+     *     {@link OperationException} if a reseed is not possible now
      */
     default CompletionStage<Void> reseed(String reason) {
         return CompletableFuture.failedFuture(new OperationException("this node has no data"));
     }
 
     /**
-     * Hands over and stops in order.
+     * Transfers leadership and shuts down gracefully.
      *
-     * @return completes when this node does nothing any more
+     * @return a stage that completes when the node has stopped
      */
     CompletionStage<Void> stop();
 
-    /** {@link #stop}, waits for it, and ends the threads. */
+    /** Calls {@link #stop}, waits for it to complete, and terminates the threads. */
     @Override
     void close();
 }

@@ -6,11 +6,11 @@ import io.shareddb.cluster.role.loop.RoleInputs;
 import io.shareddb.cluster.role.loop.StatusReason;
 
 /**
- * What the pieces of one role share.
+ * The state and services that the components of one role share.
  *
- * @param trouble what the last step has to say to people
- * @param wake lets the role look at what is so now; any thread
- * @param publish tells what the role is now; role thread only
+ * @param trouble the human-readable status reason from the last step
+ * @param wake schedules the role's next step; may be called from any thread
+ * @param publish publishes the current role; role thread only
  */
 record RoleContext(
         RoleParts parts,

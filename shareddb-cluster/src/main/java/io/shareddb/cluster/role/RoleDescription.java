@@ -9,7 +9,7 @@ import io.shareddb.log.RemovedException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a role says of itself, derived from what its pieces are at. Role thread only; changes none of them. */
+/** Builds the {@link RoleView} from the state of the role's components, without modifying them. Role thread only. */
 final class RoleDescription {
     private final RoleContext role;
     private final LeadershipTransfer handOver;
@@ -17,8 +17,8 @@ final class RoleDescription {
     private final LeaderState leading;
     private final Rebuild rebuild;
     private final LeaderSync sync;
-    private boolean silent; // as described last
-    private boolean stalled; // likewise
+    private boolean silent; // As of the last view.
+    private boolean stalled; // As of the last view.
 
     RoleDescription(
             RoleContext role,
@@ -35,7 +35,11 @@ final class RoleDescription {
         this.sync = sync;
     }
 
-    /** @param ended the node does nothing any more */
+    /**
+     * Builds the current view.
+     *
+     * @param ended whether the node has stopped
+     */
     RoleView view(RoleInputs.Snapshot now, boolean ended) {
         Promotion current = leading.takeover();
         boolean leads = current != null && current.done();
@@ -64,7 +68,7 @@ final class RoleDescription {
                 switching);
     }
 
-    /** Whether what was said of the engine's silence is still so. */
+    /** Returns whether the last view still shows correctly if the engine is unresponsive or stalled. */
     boolean upToDate() {
         return silent == following.silent() && stalled == following.stalled();
     }

@@ -14,23 +14,24 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What a role holds together. It starts and stops the engine and starts the log; everything else stays its owner's.
+ * The dependencies of a role. The role starts and stops the engine and starts the log; the caller keeps ownership of
+ * everything else.
  *
- * @param own this node
- * @param engine its engine
- * @param log the log, not started
- * @param startLog starts it with the archive as its listener, and the archive's leadership events going to the role;
- *     blocks
- * @param archive the committed history
+ * @param own the id of this node
+ * @param engine this node's engine
+ * @param log the Raft log, not started yet
+ * @param startLog starts the log with the archive as its listener, and routes the archive's leadership events to the
+ *     role; blocks
+ * @param archive the committed transaction history
  * @param captures connects a leader's engine to the log
- * @param relay where the engine finds this operator's binlog server, which runs
- * @param reseed loads copies
- * @param store remembers the plan
- * @param peers what is known of the other members
- * @param clients what sessions do at this node's engine
- * @param adopted the node whose database is the beginning of the history; empty: it begins with nothing
- * @param boot names the time since the machine was started, another after each start; empty if that is not known or if
- *     a leader's engine is to sync each commit
+ * @param relay supplies the address of this operator's running binlog server
+ * @param reseed loads snapshots from other nodes
+ * @param store persists the role's state
+ * @param peers supplies the last known status of the other members
+ * @param clients the client sessions on this node's engine
+ * @param adopted the node whose database starts the history, or empty if the cluster started without data
+ * @param boot an id that changes with each boot of the machine; empty if it is unknown, or if a leader's engine must
+ *     sync each commit
  */
 public record RoleParts(
         NodeId own,

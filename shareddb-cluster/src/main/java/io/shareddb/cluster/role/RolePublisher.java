@@ -9,7 +9,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The guarded holder of the role: says each change once, in order. Thread-safe to read; one thread publishes. */
+/**
+ * Holds the current {@link RoleView} and publishes each change once, in order. Reads are thread-safe; only one thread
+ * may publish.
+ */
 final class RolePublisher {
     private static final Logger log = LoggerFactory.getLogger(RolePublisher.class);
 
@@ -31,7 +34,10 @@ final class RolePublisher {
         listener.accept(view);
     }
 
-    /** STOPPED is final: whatever comes later is not published. */
+    /**
+     * Publishes {@code next} if it differs from the current view. {@code STOPPED} is terminal, so later views are
+     * ignored.
+     */
     void publish(RoleView next) {
         RoleView before = view;
         if (next.equals(before) || before.state() == NodeState.STOPPED) {

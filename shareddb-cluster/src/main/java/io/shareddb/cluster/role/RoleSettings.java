@@ -3,23 +3,26 @@ package io.shareddb.cluster.role;
 import java.time.Duration;
 
 /**
- * Limits of the life cycle of a node.
+ * Timeouts and limits for the life cycle of a node.
  *
- * @param poll between two looks at the engine; longer: lag and a stopped applier are noticed later
- * @param takeover to apply what is committed after an election; too short gives leadership away while the engine still
- *     catches up
- * @param open to become writable after that; too long keeps clients waiting for a node that cannot
- * @param close to become read-only after losing leadership, before waiting commits are cut off by killing the engine
- * @param drain to finish what clients wait for at a planned stop
- * @param transfer to hand leadership over, each try
- * @param stop for the engine to stop in order
- * @param unresponsive without an answer from the engine before it is killed and started again
- * @param silence without an answer from the engine before others do its work: another node leads, if one can, and
- *     answers reads
- * @param firstBackOff before the second try of what failed; doubles with each failure
- * @param maxBackOff longest pause between two tries
- * @param patience failures in a row before the node says that it needs help; it goes on trying
- * @param replayLimit transactions that an empty engine may replay instead of loading a copy
+ * @param poll the interval between engine polls; a longer interval delays the detection of lag and of a stopped applier
+ * @param takeover the time allowed to apply all committed transactions after an election; if it is too short, the node
+ *     gives up leadership while its engine is still catching up
+ * @param open the time allowed to become writable after catching up; if it is too long, clients keep waiting for a node
+ *     that cannot become writable
+ * @param close the time allowed to become read-only after losing leadership; the engine is then killed to abort pending
+ *     commits
+ * @param drain the time allowed to finish pending client requests during a planned stop
+ * @param transfer the time allowed for each attempt to transfer leadership
+ * @param stop the time allowed for a graceful engine shutdown
+ * @param unresponsive the time without a response after which the engine is killed and restarted
+ * @param silence the time without a response from the engine after which other nodes take over its reads and, if
+ *     possible, its leadership
+ * @param firstBackOff the delay before the first retry; it doubles with each failure
+ * @param maxBackOff the longest delay between two attempts
+ * @param patience the number of consecutive failures after which the node reports that it needs help; the node keeps
+ *     retrying
+ * @param replayLimit the number of transactions that an empty engine may replay instead of loading a snapshot
  */
 public record RoleSettings(
         Duration poll,
@@ -35,7 +38,7 @@ public record RoleSettings(
         Duration maxBackOff,
         int patience,
         long replayLimit) {
-    /** What suits nodes on one machine or in one data centre. */
+    /** Returns settings that suit nodes on one machine or in one data centre. */
     public static RoleSettings defaults() {
         return new RoleSettings(
                 Duration.ofMillis(200),

@@ -24,13 +24,16 @@ enum RoleState {
     RESEEDING_STOPPED_ENGINE,
     /** The engine is down. The step starts it, or requests a reseed if its data is broken. */
     ENGINE_DOWN,
-    /** The engine has not answered for too long. The step kills it. */
+    /** The engine has not responded for too long. The step kills it. */
     ENGINE_HUNG,
     /** The engine runs and a reseed is pending. The step begins the reseed. */
     RESEEDING,
     /** The engine holds a partly loaded snapshot. The step requests a reseed and begins it. */
     SNAPSHOT_INCOMPLETE,
-    /** A power loss may have damaged the data. The step requests a reseed, or keeps the data if no node has better. */
+    /**
+     * A power loss may have damaged the data. The step requests a reseed, or keeps the data if no other node has better
+     * data.
+     */
     DATA_DISTRUSTED,
     /** The engine's data is unverified. The step compares it with the history. */
     RECONCILING,

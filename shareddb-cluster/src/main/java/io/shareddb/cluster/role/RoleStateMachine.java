@@ -170,7 +170,7 @@ final class RoleStateMachine {
         };
     }
 
-    /** A new engine process neither follows nor leads, so the observations of the previous process are void. */
+    /** Discards the follower state after an engine restart, because a new engine process neither follows nor leads. */
     private void forgetReplacedEngine() {
         if (engineGeneration != runner.generation()) {
             engineGeneration = runner.generation();
@@ -183,7 +183,10 @@ final class RoleStateMachine {
         return lifecycle == Lifecycle.AWAITING_ENGINE && (runner.tried() || overdue);
     }
 
-    /** The data of an external engine can be replaced only while that engine runs. */
+    /**
+     * Returns the state for a stopped engine. The data of an external engine can be replaced only while that engine
+     * runs.
+     */
     private RoleState stateOfStoppedEngine() {
         return role.parts().engine().managed() && rebuild.due()
                 ? RoleState.RESEEDING_STOPPED_ENGINE

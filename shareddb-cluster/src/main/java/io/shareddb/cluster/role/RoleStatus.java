@@ -11,7 +11,7 @@ import io.shareddb.engine.role.RoleView;
 import io.shareddb.log.archive.TransactionArchive;
 import java.util.Optional;
 
-/** How this node does, put together from its role and its history. Thread-safe, does not block. */
+/** Builds this node's status from its role and its transaction history. Thread-safe and non-blocking. */
 public final class RoleStatus implements NodeStatusSource {
     private final NodeRole role;
     private final TransactionArchive archive;
@@ -19,11 +19,7 @@ public final class RoleStatus implements NodeStatusSource {
     private final Reseed reseed;
     private final StaleReadPolicy withoutLeader;
 
-    /**
-     * Puts together.
-     *
-     * @param role whose state is told
-     */
+    /** Creates a status source that reports the state of {@code role}. */
     public RoleStatus(NodeRole role, RoleParts parts, StaleReadPolicy withoutLeader) {
         this.role = role;
         this.withoutLeader = withoutLeader;

@@ -9,10 +9,11 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * What a node does for clients while it knows of no leader, and how it says so. Thread-safe, does not block.
+ * Decides whether a node serves reads while it knows no leader, and describes that condition. Thread-safe and
+ * non-blocking.
  */
 public final class StaleReadPolicy {
-    /** Elections are shorter, and not worth a word. */
+    /** A shorter absence of a leader is a normal election and is not reported. */
     private static final Duration WORTH_A_WORD = Duration.ofSeconds(3);
 
     private final NodeId own;
@@ -22,10 +23,10 @@ public final class StaleReadPolicy {
     private final Supplier<List<PeerStatus>> peers;
 
     /**
-     * Prepares.
+     * Creates the policy for node {@code own}.
      *
-     * @param readsEnd for how long reads go on; empty: without end
-     * @param members who belongs to the log, once that is known
+     * @param readsEnd how long the node serves reads without a leader, or empty for no limit
+     * @param members supplies the members of the Raft log, or empty while they are unknown
      */
     public StaleReadPolicy(
             NodeId own,
@@ -41,15 +42,17 @@ public final class StaleReadPolicy {
     }
 
     /**
-     * For how long there has been none, once reads that did not ask for stale data are refused for it; empty while they
-     * go on.
+     * Returns how long the node has had no leader if it now refuses reads, or empty if it still serves them. Reads that
+     * accept stale data are never refused.
      */
     public Optional<Duration> refusesReads() {
         return absence.duration().filter(lasts -> readsEnd.filter(end -> lasts.compareTo(end) >= 0)
                 .isPresent());
     }
 
-    /** For people, empty while there is nothing to say. */
+    /**
+     * Returns a human-readable description of the leader's absence, or an empty string if there is nothing to report.
+     */
     public String describe() {
         Optional<Duration> lasts = absence.duration().filter(time -> time.compareTo(WORTH_A_WORD) >= 0);
         if (lasts.isEmpty()) {

@@ -32,25 +32,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node without an engine does: it keeps the log and votes. It may be elected, because it alone may have the
- * newest entries; then it brings the others up to date and hands leadership to one of them at once. Thread-safe.
+ * The role of a node without an engine, which only stores the Raft log and votes. A witness can be elected, because it
+ * may be the only node with the newest entries. It then brings the other nodes up to date and immediately transfers
+ * leadership to one of them. Thread-safe.
  *
- * <p>As {@link NodeRole} it looks at what is so now, takes one step, and looks again, on one thread.
+ * <p>Like {@link NodeRole}, this class runs a control loop on one thread. Each pass reads the current inputs and takes
+ * one step.
  */
 public final class WitnessRole implements Role, NodeStatusSource {
     private static final Logger log = LoggerFactory.getLogger(WitnessRole.class);
 
-    /** Tries to hand over before a planned stop leaves all the same. */
+    /** The number of leadership transfer attempts after which a planned stop proceeds anyway. */
     private static final int TRIES_TO_LEAVE = 3;
 
     /**
-     * What it holds together.
+     * The collaborators of a witness.
      *
-     * @param own this node
-     * @param log not started
-     * @param startLog starts it with the archive as its listener; blocks
-     * @param archive the committed history
-     * @param peers what is known of the other members
+     * @param own the id of this node
+     * @param log the Raft log, not yet started
+     * @param startLog starts the log with the archive as its listener; blocks
+     * @param archive the committed transaction history
+     * @param peers supplies the last known status of the other members
      */
     public record Parts(
             NodeId own,
@@ -76,9 +78,9 @@ public final class WitnessRole implements Role, NodeStatusSource {
     private int tries;
 
     /**
-     * Prepares; nothing happens before {@link #start}.
+     * Creates the role, which stays inactive until {@link #start} is called.
      *
-     * @param thread owned by this role from now on
+     * @param thread the executor, which this role owns from now on
      */
     public WitnessRole(Parts parts, RoleSettings settings, RoleExecutor thread, StaleReadPolicy withoutLeader) {
         this.parts = parts;
@@ -123,7 +125,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
                 view.reason().isEmpty() || missing.isEmpty() ? view.reason() + missing : view.reason() + "; " + missing,
                 view.epoch(),
                 view.leader().orElse(null),
-                parts.archive().committed().seq()); // nothing is behind what it does not have
+                parts.archive().committed().seq()); // A witness has no engine, so it never lags.
     }
 
     @Override
@@ -194,7 +196,7 @@ public final class WitnessRole implements Role, NodeStatusSource {
         }
     }
 
-    /** Somebody may have come back with what the log lacks. */
+    /** Checks the state again, because a node with the missing log entries may have returned. */
     private void lookAgain() {
         looksAgain = false;
         turn();
@@ -209,7 +211,9 @@ public final class WitnessRole implements Role, NodeStatusSource {
                 parts.own(), parts.log().state(), parts.peers().get());
     }
 
-    /** Whoever is best, then the next best, until one leads. */
+    /**
+     * Transfers leadership. Successive calls try the candidates in order of preference until one becomes the leader.
+     */
     private void giveAway(RoleInputs.Snapshot now) {
         if (transferring || !transfers.due(this::wake)) {
             return;
@@ -230,8 +234,8 @@ public final class WitnessRole implements Role, NodeStatusSource {
 
     private void transferred(NodeId to, @Nullable Throwable failure) {
         transferring = false;
-        transfers.failed(); // also if it did not: this node hears in a moment that it leads no more, or asks the next
-        // one
+        // Back off even after a success, so that the loss of leadership is reported before the next attempt.
+        transfers.failed();
         if (failure != null) {
             log.info("{} did not take leadership: {}", to, FailureText.of(failure));
         }

@@ -6,11 +6,14 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compares the free space with its limits, and says when that changes. One thread looks; the answer is thread-safe. */
+/**
+ * Compares the free disk space with the limits and logs each change of level. One thread polls; the results can be read
+ * from any thread.
+ */
 final class DiskWatch {
     private static final Logger log = LoggerFactory.getLogger(DiskWatch.class);
 
-    /** Beyond a limit by a tenth before it counts as left, so that nothing flutters. */
+    /** The free space must exceed a limit by 10% before the level improves, which prevents flapping. */
     private static final double BACK = 1.1;
 
     private static final long MEGABYTE = 1_000_000;
@@ -36,7 +39,7 @@ final class DiskWatch {
         return state;
     }
 
-    /** For people, while it takes no writes: why. */
+    /** Returns the human-readable reason why the disk accepts no writes. Meaningful only while it accepts none. */
     String trouble() {
         NodeDisk.State now = state;
         return now.failure()
@@ -49,7 +52,7 @@ final class DiskWatch {
         return state.freeBytes() / MEGABYTE + " MB of " + state.totalBytes() / MEGABYTE + " MB";
     }
 
-    /** Looks again; where that fails, everything stays as it was. */
+    /** Updates the state and the level. If the disk cannot be queried, both keep their previous values. */
     void look() {
         NodeDisk.State now;
         try {

@@ -3,9 +3,11 @@ package io.shareddb.cluster.storage;
 import io.shareddb.log.LogSegment;
 import java.util.List;
 
-/** Which part of the log is too much. Stateless. */
+/** Determines which log segments exceed the retention limits. Stateless. */
 final class LogRetention {
-    /** The one that is written, and the one before: a follower that was away for a moment finds them. */
+    /**
+     * The active segment and its predecessor are always kept, so that a follower can catch up after a brief absence.
+     */
     private static final int NEWEST = 2;
 
     private LogRetention() {}
@@ -15,11 +17,11 @@ final class LogRetention {
     }
 
     /**
-     * The last entry that may go; 0 if all may stay.
+     * Returns the index of the last entry that may be dropped, or 0 if all entries are retained.
      *
-     * @param segments oldest first
-     * @param old the last entry that is too old; 0 if none is
-     * @param pressed whether room is so short that nothing is kept for its own sake
+     * @param segments the log segments, oldest first
+     * @param old the index of the last entry that exceeds the maximum age, or 0 for none
+     * @param pressed whether disk space is so low that no history is kept beyond the required minimum
      */
     static long lastToDrop(List<LogSegment> segments, StorageLimits limits, long old, boolean pressed) {
         long left = bytes(segments);

@@ -3,27 +3,27 @@ package io.shareddb.cluster.storage;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Where a node's files lie. Thread-safe. */
+/** The disk that holds a node's files. Thread-safe. */
 @FunctionalInterface
 public interface NodeDisk {
     /**
-     * What there is at one instant.
+     * The state of the disk at one instant.
      *
-     * @param freeBytes for this process
-     * @param totalBytes of the file system
-     * @param failure why nothing can be written, whatever room there is; empty while it can
+     * @param freeBytes the space that is available to this process
+     * @param totalBytes the size of the file system
+     * @param failure the reason why writes fail regardless of the free space, or empty if the disk is writable
      */
     record State(long freeBytes, long totalBytes, Optional<String> failure) {
-        /** Of a disk that can be written. */
+        /** Creates the state of a writable disk. */
         public State(long freeBytes, long totalBytes) {
             this(freeBytes, totalBytes, Optional.empty());
         }
     }
 
     /**
-     * Looks; waits for no device.
+     * Returns the current state without waiting for the device.
      *
-     * @throws IOException if it cannot tell
+     * @throws IOException if the state cannot be determined
      */
     State look() throws IOException;
 }

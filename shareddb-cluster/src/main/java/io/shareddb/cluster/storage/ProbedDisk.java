@@ -18,37 +18,36 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file system of a directory, to which a line is written and synced once a second: a device that fails, or a file
- * system that became read-only, is known before anybody needs it. Writes on a thread of its own, which may wait for the
- * device for ever.
+ * Monitors the file system of a directory by writing and syncing one line every second. This detects a failing device
+ * or a read-only file system early. The probe runs on its own thread, because a write may block indefinitely.
  */
 public final class ProbedDisk implements NodeDisk, AutoCloseable {
     private static final Duration EVERY = Duration.ofSeconds(1);
 
-    /** Longer than a device needs that has a few gigabytes to write for others first. */
+    /** Longer than a healthy device needs to flush a few gigabytes of other pending writes first. */
     private static final Duration ANSWERS = Duration.ofSeconds(20);
 
-    /** Only a new file needs an inode and a block. It also costs a commit of the journal, so it is rare. */
+    /** Only a new file needs an inode and a block. Creating one also costs a journal commit, so few probes do it. */
     private static final int NEW_FILE_EVERY = 10;
 
     private final Path directory;
     private final Path file;
     private final Runnable check;
     private final ScheduledExecutorService prober;
-    private volatile @Nullable FileStore store; // to find it takes far longer than to ask it
-    private volatile long sinceNanos; // of the write under way
+    private volatile @Nullable FileStore store; // Cached, because the lookup is far slower than a query.
+    private volatile long sinceNanos; // The start time of the current probe.
     private volatile boolean writing;
-    private long probes; // the probing thread only
-    private volatile boolean full; // also by a quota or by a lack of inodes, which the free space does not show
+    private long probes; // Probe thread only.
+    private volatile boolean full; // Also covers quotas and inodes, which the free space does not show.
     private volatile @Nullable String failure;
 
     /**
-     * Begins to write.
+     * Starts probing.
      *
-     * @param directory exists
-     * @param file in {@code directory}, for this alone
-     * @param thread name
-     * @param check runs on that thread before each write, and may wait for the disk
+     * @param directory an existing directory
+     * @param file a file in {@code directory} that is reserved for the probe
+     * @param thread the name of the probe thread
+     * @param check runs on the probe thread before each write and may block on the disk
      */
     public ProbedDisk(Path directory, Path file, String thread, Runnable check) {
         this.check = check;
@@ -114,7 +113,7 @@ public final class ProbedDisk implements NodeDisk, AutoCloseable {
         return Optional.ofNullable(failure);
     }
 
-    /** Writes no more; waits for nothing. */
+    /** Stops probing without waiting for a write in progress. */
     @Override
     public void close() {
         prober.shutdownNow();

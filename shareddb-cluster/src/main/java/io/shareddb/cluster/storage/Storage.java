@@ -17,28 +17,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node's disk from becoming full: drops history that nobody needs, and says when no more should be written. One
- * thread calls {@link #look} and {@link #watch}; the rest is thread-safe.
+ * Keeps a node's disk from filling up. Drops history that is no longer needed and decides when writes must be refused.
+ * One thread calls {@link #look} and {@link #watch()}; all other methods are thread-safe.
  */
 public final class Storage {
     private static final Logger log = LoggerFactory.getLogger(Storage.class);
     private static final int LOOKS_PER_CLEANING = 10;
 
-    /** MariaDB looks once a minute whether there is room again. */
+    /** MariaDB checks only once a minute whether disk space is available again. */
     private static final Duration NOTICED = Duration.ofSeconds(70);
 
-    /** The history whose files are on the disk. */
+    /** The transaction history that is stored on the disk. */
     public interface History {
-        /** Files of the log, oldest first; empty while it has not started. */
+        /** Returns the log segments, oldest first, or an empty list if the log has not started. */
         List<LogSegment> segments();
 
-        /** The last entry of the log that is older than {@code millis} since 1970; 0 if none is. */
+        /**
+         * Returns the index of the last log entry that is older than {@code millis} since 1970, or 0 if there is none.
+         */
         long indexBefore(long millis);
 
-        /** Drops files with nothing in them beyond transaction {@code seq} and log entry {@code lastIndex}. */
+        /** Drops the files that contain nothing beyond transaction {@code seq} and log entry {@code lastIndex}. */
         void release(long seq, long lastIndex);
 
-        /** This node leads: what its engine has written beside the log may go. */
+        /** Lets the leader's engine purge its own copy of the logged transactions. */
         void trimEngine();
     }
 
@@ -55,11 +57,11 @@ public final class Storage {
     private int looks;
 
     /**
-     * Does nothing before {@link #look}.
+     * Creates an instance, which does nothing until {@link #look} is called.
      *
-     * @param node name for people
-     * @param own how this node does
-     * @param peers how the others do
+     * @param node the node name for messages
+     * @param own supplies the status of this node
+     * @param peers supplies the status of the other nodes
      */
     public Storage(
             String node,
@@ -78,7 +80,7 @@ public final class Storage {
         this.clock = clock;
     }
 
-    /** The disk as of the last look. */
+    /** Returns the status of the disk as of the last poll. */
     public DiskStatus status() {
         NodeDisk.State disk = watch.state();
         return new DiskStatus(
@@ -86,37 +88,38 @@ public final class Storage {
     }
 
     /**
-     * Why this node, leading, must take no writes now: its own disk is nearly full or fails, or those of so many others
-     * that there would be no majority without them. Cheap.
+     * Returns the reason why this node must refuse writes as the leader, or empty if it may accept them. Writes are
+     * refused if the local disk is nearly full or failing, or if so many other disks are that the remaining nodes form
+     * no quorum. Cheap to call.
      */
     public Optional<String> refusal() {
         return refusal;
     }
 
     /**
-     * Whether leadership should go to another node: this node's disk is nearly full or fails, and those of a majority
-     * do not. Cheap.
+     * Returns whether another node should lead, because the local disk is nearly full or failing and a quorum has
+     * healthy disks. Cheap to call.
      */
     public boolean yields() {
         return yields;
     }
 
     /**
-     * Whether the disk takes no writes, or took none a moment ago, so that an engine may not have noticed that there is
-     * room again. Cheap.
+     * Returns whether the disk refuses writes now, or did so recently enough that the engine may not have noticed the
+     * freed space. Cheap to call.
      */
     public boolean wasFull() {
         return clock.millis() - fullMillis < NOTICED.toMillis();
     }
 
-    /** For people, while the disk takes no writes. */
+    /** Returns a human-readable reason while the disk accepts no writes, and empty otherwise. */
     public Optional<String> trouble() {
         return watch.level().takesWrites() ? Optional.empty() : Optional.of("its disk " + watch.trouble());
     }
 
     /**
-     * Looks how much room there is, and no more: so cheap that a disk which fills fast can be looked at many times a
-     * second.
+     * Checks the free space without cleaning up. This is cheap enough to call many times per second, for a disk that
+     * fills quickly.
      */
     public void watch() {
         watch.look();
@@ -128,7 +131,8 @@ public final class Storage {
     }
 
     /**
-     * Looks at the disk, and cleans up now and then or when it must; to be called every second. Reads and writes files.
+     * Checks the free space, and cleans up periodically or when space is low. Call this method once per second. Reads
+     * and writes files.
      */
     public void look() {
         watch();
@@ -163,7 +167,7 @@ public final class Storage {
                         + " are nearly full or failing, and the other nodes do not form a quorum");
     }
 
-    /** A majority that could do without this node, and can lead. */
+    /** Returns whether the other nodes form a quorum with healthy disks, and one of them can lead. */
     private boolean othersTakeWrites() {
         List<PeerStatus> others = voters();
         int able = 0;
@@ -182,7 +186,7 @@ public final class Storage {
         return canLead && able >= majority(others);
     }
 
-    /** The others whose disks count. */
+    /** Returns the other voters. The disks of non-voting nodes do not affect commits. */
     private List<PeerStatus> voters() {
         return peers.get().stream().filter(peer -> peer.member().kind().votes()).toList();
     }
@@ -214,8 +218,8 @@ public final class Storage {
     }
 
     /**
-     * Everything up to this transaction is where it is needed: in this node's engine, and in the logs of those that are
-     * there. One that is away for too long begins its log anew.
+     * Returns the last sequence number that both the local engine and the logs of all reachable nodes have. A node that
+     * stays unreachable for too long has to reset its log.
      */
     private long needed(NodeStatus status) {
         long seq = status.writable() ? status.committedSeq() : status.appliedSeq();

@@ -3,11 +3,11 @@ package io.shareddb.cluster.storage;
 import java.time.Duration;
 
 /**
- * What a node may take of its disk.
+ * The limits on a node's disk usage.
  *
- * @param logBytes how large the log may become where nobody needs more of it
- * @param logAge how long it is kept
- * @param warnBytes below so much free space the node warns
- * @param refuseBytes below so much it wants no more writes
+ * @param logBytes the maximum size of the log, unless more of it is still needed
+ * @param logAge how long log entries are retained
+ * @param warnBytes the free space below which the node logs a warning
+ * @param refuseBytes the free space below which the node refuses writes
  */
 public record StorageLimits(long logBytes, Duration logAge, long warnBytes, long refuseBytes) {}

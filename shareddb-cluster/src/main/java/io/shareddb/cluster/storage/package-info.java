@@ -1,5 +1,5 @@
 /**
- * How much room a node has, and what of its history it keeps. Start at {@link io.shareddb.cluster.storage.Storage}.
+ * Disk space monitoring and retention of the transaction history. Start at {@link io.shareddb.cluster.storage.Storage}.
  */
 @NullMarked
 package io.shareddb.cluster.storage;

@@ -76,7 +76,7 @@ class FormationTest {
         }
     }
 
-    /** Nodes crash before and after writes to their disks and are started again in any order. */
+    /** Crashes nodes before and after disk writes, and restarts them in random order. */
     private static void crashesAndRestarts(long seed) {
         Random random = new Random(seed);
         SimulatedNodes nodes = new SimulatedNodes(3, 3);

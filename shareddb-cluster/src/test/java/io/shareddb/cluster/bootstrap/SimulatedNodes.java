@@ -36,12 +36,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes of one test in one thread. A crash takes everything but the disk. */
+/** Simulates the nodes of one test on a single thread. A crash loses all state except the disk. */
 final class SimulatedNodes {
-    /** The process ends here. */
+    /** Simulates a crash of the process at the point where it is thrown. */
     static final class Crash extends RuntimeException {}
 
-    /** One node: its disk lives on, the rest is made anew at each start. */
+    /** One node. Its disk survives a crash; all other state is recreated at each start. */
     final class Node {
         final int number;
         final MemoryStateStore disk = new MemoryStateStore();
@@ -98,7 +98,7 @@ final class SimulatedNodes {
             }
         }
 
-        /** Reads what it holds as soon as it is asked to. */
+        /** An engine whose digest is available as soon as a comparison is requested. */
         final OwnEngine engine = new OwnEngine() {
             @Override
             public Optional<FoundEngine> found() {
@@ -129,7 +129,7 @@ final class SimulatedNodes {
             formation = null;
         }
 
-        /** One look around; a node that crashes in it is down afterwards. */
+        /** Polls the peers once. A node that crashes during the poll stays down. */
         void look() {
             Formation here = formation;
             if (here == null) {
@@ -155,7 +155,7 @@ final class SimulatedNodes {
         }
     }
 
-    /** Calls the other node's methods; it may crash on the way, and the answer is lost. */
+    /** Calls the target node directly. If that node crashes during the call, the response is lost. */
     private final class Client implements PeerClient {
         private final Node from;
 
@@ -223,7 +223,7 @@ final class SimulatedNodes {
         }
     }
 
-    /** Every member takes everybody in. */
+    /** Lets any member admit any node. */
     private final class Operations implements OperationClient {
         @Override
         public CompletionStage<JoinResult> join(PeerAddress address, JoinRequest request) {
@@ -271,7 +271,7 @@ final class SimulatedNodes {
         }
     }
 
-    /** Everybody who runs looks around, again and again. */
+    /** Lets every running node poll its peers, {@code rounds} times. */
     void lookAll(int rounds) {
         for (int round = 0; round < rounds; round++) {
             nodes.forEach(Node::look);

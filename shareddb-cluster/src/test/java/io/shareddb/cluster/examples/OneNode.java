@@ -43,16 +43,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A node put together by hand: how it gets a cluster, and how its life cycle is run. */
+/** Shows how to assemble a node by hand: how to form its cluster and how to run its life cycle. */
 public final class OneNode {
     private OneNode() {}
 
-    /** Forms a cluster of one node; when it was formed before, reads it back. */
+    /** Forms a single-node cluster, or loads it if it was formed earlier. */
     public static Membership form(
             Path directory, PeerClient client, OperationClient operations, OwnEngine ownEngine, Consumer<String> waits)
             throws InterruptedException {
         StateStore store = new FileStateStore(directory);
-        LocalNode local = LocalNode.open(store, "node1"); // an id at the first start, the same one ever after
+        LocalNode local = LocalNode.open(store, "node1"); // The id is generated once, at the first start.
         Member own = new Member(local.id(), "node1", "127.0.0.1", 3307, 7071, 8008);
         Formation formation = new Formation(
                 local,
@@ -66,10 +66,14 @@ public final class OneNode {
                 store,
                 start -> RaftReplicatedLog.reset(
                         directory.resolve("log"), start.position(), start.members(), start.payload()));
-        return formation.form(waits); // blocks until every member has agreed
+        return formation.form(waits); // Blocks until every member has accepted the plan.
     }
 
-    /** Starts the life cycle. @return how the node does */
+    /**
+     * Starts the node's life cycle.
+     *
+     * @return the source of the node's status
+     */
     public static NodeStatusSource start(
             Membership membership,
             Member own,
@@ -99,20 +103,20 @@ public final class OneNode {
                 peers,
                 clients,
                 Optional.ofNullable(membership.adopted()),
-                ""); // no boot id: the engine syncs each commit while it leads
+                ""); // Without a boot id, a leading engine syncs each commit.
         NodeRole role = new NodeRole(parts, RoleSettings.defaults(), new SingleThreadRoleExecutor("node1"));
         LeaderAbsence absence = new LeaderAbsence(System::nanoTime);
         leadership.passTo(role);
         role.addListener(absence);
-        role.addListener(proxy); // fences when the view is not writable any more
-        role.start(); // later role.close(): hands leadership over, then stops the engine
+        role.addListener(proxy); // The proxy fences writes when the view is no longer writable.
+        role.start(); // role.close() transfers leadership and stops the engine.
         return new RoleStatus(
                 role,
                 parts,
                 new StaleReadPolicy(own.id(), absence, Optional.of(Duration.ofSeconds(10)), members, peers));
     }
 
-    /** What the log says goes to the role, which is made after the log's listener. Thread-safe. */
+    /** Forwards leadership events to the role, which is created after the log's listener. Thread-safe. */
     private static final class Leadership implements LeadershipListener {
         private volatile @Nullable Role role;
 

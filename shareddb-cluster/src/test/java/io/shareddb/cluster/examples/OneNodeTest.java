@@ -63,7 +63,7 @@ class OneNodeTest {
         return text.replaceAll("\\s+", " ").trim();
     }
 
-    /** Of a fresh node. */
+    /** The engine of a new node. */
     private static final class EmptyEngine implements OwnEngine {
         @Override
         public Optional<FoundEngine> found() {
@@ -76,7 +76,7 @@ class OneNodeTest {
         }
     }
 
-    /** A cluster of one has nobody to ask. */
+    /** Fails every request, because a single-node cluster has no peers. */
     private static final class Nobody implements PeerClient, OperationClient {
         private static AssertionError asked() {
             return new AssertionError("there is no other node");

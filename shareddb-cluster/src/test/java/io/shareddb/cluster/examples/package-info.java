@@ -1,4 +1,4 @@
-/** What the README shows, compiled and, as far as it needs no engine, run. */
+/** The examples in the README. They are compiled, and run as far as they need no engine. */
 @NullMarked
 package io.shareddb.cluster.examples;
 

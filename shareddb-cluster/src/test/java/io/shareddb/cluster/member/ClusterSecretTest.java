@@ -20,7 +20,7 @@ class ClusterSecretTest {
                 .isNotEqualTo(new ClusterSecret("geheim", "office").key(Purpose.PEER_LOGIN));
     }
 
-    /** With any other function a node would be a stranger to those of the same release. */
+    /** Pins the key derivation. If it changed, nodes of the same release could not authenticate each other. */
     @Test
     void keyComesFromScryptWithTheClustersName() {
         assertThat(HexFormat.of().formatHex(new ClusterSecret("geheim", "shop").key(Purpose.NODE_AUTHORITY)))

@@ -33,7 +33,7 @@ class FileStateStoreTest {
             damaged[at] ^= 1;
             Files.write(file, damaged);
             try {
-                assertThat(store.read("node")).contains("{\"id\":\"a\"}"); // white space only
+                assertThat(store.read("node")).contains("{\"id\":\"a\"}"); // Only white space was damaged.
             } catch (StateException e) {
                 assertThat(e).hasMessageContaining("node.json");
             }

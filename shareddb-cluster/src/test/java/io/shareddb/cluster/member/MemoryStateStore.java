@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Documents in memory; a test may do something right before and after each write. */
+/** An in-memory store with hooks that run before and after each write. */
 public final class MemoryStateStore implements StateStore {
     private final Map<String, String> documents = new HashMap<>();
     public Consumer<String> beforeWrite = name -> {};

@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What nodes remember of a recovery, stopped at any point. */
+/** Tests the state that nodes persist during a recovery, including an interrupted one. */
 class RecoveryPlanTest {
     private final MemoryStateStore store = new MemoryStateStore();
     private Membership formation;

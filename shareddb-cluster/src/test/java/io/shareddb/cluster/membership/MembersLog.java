@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A log that knows of nothing but its members; leads when a test says so. */
+/** A fake log that supports only membership changes. The test controls whether it leads. */
 final class MembersLog implements ReplicatedLog {
     final NodeId own;
     final List<String> changes = new ArrayList<>();

@@ -50,7 +50,7 @@ class MembershipManagerTest {
     private final Map<NodeId, PeerStatus> peers = new HashMap<>();
     private final Map<PeerAddress, Member> answering = new HashMap<>();
     private final List<String> removals = new ArrayList<>();
-    private @Nullable FoundEngine found; // what a joining node says
+    private @Nullable FoundEngine found; // The engine that a joining node reports.
     private final MembershipManager keeper = keeper(Optional.of(Duration.ofSeconds(60)));
 
     private static Member member(String id, int number, NodeKind kind) {
@@ -179,7 +179,7 @@ class MembershipManagerTest {
         answering.put(d.api(), d);
         assertThat(refusal(join(d))).contains("has no marker");
         log.start = Optional.of(new LogStart(new Position(2, 3_500), log.members, ByteBuffer.wrap(new byte[] {4})));
-        JoinResult.Start start = Objects.requireNonNull(join(d).join().start()); // it is a member by now
+        JoinResult.Start start = Objects.requireNonNull(join(d).join().start()); // The node is already a member.
         assertThat(start.index()).isEqualTo(3_500);
     }
 
@@ -234,7 +234,7 @@ class MembershipManagerTest {
         Member again = member("c2", 3, NodeKind.FULL);
         silent(c, Duration.ofSeconds(2));
         answering.put(again.api(), again);
-        log.members = new Members(7, List.of(a.id(), b.id()), List.of(a.id(), b.id())); // c is removed already
+        log.members = new Members(7, List.of(a.id(), b.id()), List.of(a.id(), b.id())); // c was already removed.
         join(again).join();
         assertThat(log.changes).containsExactly("ADD c2");
     }
@@ -300,7 +300,7 @@ class MembershipManagerTest {
         assertThat(log.changes).containsExactly("REMOVE c", "ADD c2", "PROMOTE c2", "REMOVE b");
     }
 
-    /** Nobody comes to vote in place of a node that people removed, so there is nothing to wait for. */
+    /** No voter will replace a node that an administrator removed, so waiting would not help. */
     @Test
     void inAClusterThatPeopleMadeSmallerANodeIsReplacedWhileAllOthersLive() {
         MembershipManager ofFive = keeper(5, Optional.empty());

@@ -9,7 +9,7 @@ import io.shareddb.engine.snapshot.SnapshotSource;
 import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 
-/** An engine that can be loaded and nothing else. */
+/** A fake engine that supports only loading a snapshot. */
 final class LoadingEngine implements Engine {
     private final SnapshotLoader loader;
 

@@ -129,7 +129,7 @@ class LogReplacementTest {
         local = LocalNode.open(disk, "node1");
         LogReplacement after = replacement();
         assertThat(after.wanted()).isTrue();
-        after.removed(); // its log or another member said so
+        after.removed(); // The node learned this from its log or from a peer.
         after.removed();
         assertThat(replaced).hasSize(1);
     }

@@ -52,7 +52,7 @@ class ReseedTest {
 
     @Test
     void aCopyThatEndsBeforeTheOwnLogBeginsIsNotAskedFor() {
-        PeerStatus behind = peer("behind", NodeState.FOLLOWING, 2, true); // at 9
+        PeerStatus behind = peer("behind", NodeState.FOLLOWING, 2, true); // This peer has applied seq 9.
         assertThat(DonorChoice.candidates(List.of(behind), 9)).hasSize(1);
         assertThat(DonorChoice.candidates(List.of(behind), 10)).isEmpty();
     }
@@ -93,7 +93,7 @@ class ReseedTest {
         assertThat(reseed.percent()).isEmpty();
     }
 
-    /** An engine whose files cannot be replaced. */
+    /** Returns a target whose files cannot be replaced. */
     private static Reseed.Target rows(Supplier<Engine> ready) {
         return new Reseed.Target() {
             @Override
@@ -113,7 +113,7 @@ class ReseedTest {
         };
     }
 
-    /** Takes what one donor gives, and notes what is done. */
+    /** A target that accepts files from only one donor and records all actions. */
     private static final class Files implements FileCopies, Reseed.Target {
         private final List<String> done = new ArrayList<>();
         private final String fits;

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The beginning of a history that begins with one node's database. */
+/** Tests the start of a cluster that adopts the existing database of one node. */
 class AdoptionTest {
     private final RoleFixture node = new RoleFixture();
 
@@ -57,7 +57,7 @@ class AdoptionTest {
         node.thread.pass(Duration.ofSeconds(2));
         assertThat(node.engine.following).isFalse();
         node.archive.commit("0-1-1");
-        node.archive.dropBelow(2); // the history does not begin with nothing
+        node.archive.dropBelow(2); // The history does not start from an empty database.
         node.archive.openEpoch(6);
         node.addLeader(6, 1);
         node.awaitFollowing();

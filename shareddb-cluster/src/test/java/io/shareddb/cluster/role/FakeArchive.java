@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A history as a list of GTIDs; each was captured one second after the one before. */
+/** A transaction history backed by a list of GTIDs. The capture timestamps are one second apart. */
 final class FakeArchive implements TransactionArchive {
     private final ToyFamily family = new ToyFamily();
     private final List<String> history = new ArrayList<>();
@@ -35,7 +35,7 @@ final class FakeArchive implements TransactionArchive {
         waiting.headMap((long) history.size(), true).values().forEach(waiter -> waiter.complete(null));
     }
 
-    /** Whether somebody waits for {@code seq}. */
+    /** Returns whether a caller has started to wait for {@code seq}. */
     boolean waits(long seq) {
         return waiting.containsKey(seq);
     }
@@ -49,7 +49,7 @@ final class FakeArchive implements TransactionArchive {
         leader = by;
     }
 
-    /** Retention: what is before {@code seq} is gone. */
+    /** Simulates retention by dropping the transactions before {@code seq}. */
     void dropBelow(long seq) {
         firstSeq = seq;
     }

@@ -23,8 +23,8 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
- * An engine in memory: its process, its administration, its capture. Every call is written down; a test may do
- * something right before any of them, and make any of them fail.
+ * An in-memory engine that fakes the process, the administration interface and the capture. It records the calls that
+ * it receives. A test can run an action before each call and can make the call fail.
  */
 final class FakeEngine implements EngineProcess, Engine, Captures {
     private final EngineFamily family = new ToyFamily();
@@ -34,7 +34,7 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
     final List<String> calls = new ArrayList<>();
     IntConsumer beforeCall = number -> {};
 
-    // What is on its disk.
+    // Persistent state.
     String applied = "";
     Optional<String> originated = Optional.empty();
     boolean empty = true;
@@ -44,7 +44,7 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
     boolean halfLoaded;
     boolean sessionsLost;
 
-    // What is in its memory.
+    // Volatile state.
     boolean speechless;
     boolean alive;
     boolean following;
@@ -76,7 +76,7 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
         }
     }
 
-    /** It ends by itself. */
+    /** Simulates a crash of the engine process. */
     void die() {
         if (alive) {
             alive = false;
@@ -195,7 +195,7 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
 
     @Override
     public EngineInfo info() {
-        if (sessionsLost) { // once, as a pool notices it with the first use
+        if (sessionsLost) { // Fails only once, because a pool detects lost connections on first use.
             sessionsLost = false;
             throw new EngineException("No operations allowed after connection closed");
         }
@@ -240,7 +240,7 @@ final class FakeEngine implements EngineProcess, Engine, Captures {
         apply();
     }
 
-    /** The relay sends what was committed. */
+    /** Applies the committed transactions as if the relay had sent them. */
     void apply() {
         if (following
                 && refusesTransactions

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A log that leads when a test says so. */
+/** A replicated log whose leadership is controlled by the test. */
 final class FakeLog implements ReplicatedLog {
     static final NodeId OWN = new NodeId("a");
 

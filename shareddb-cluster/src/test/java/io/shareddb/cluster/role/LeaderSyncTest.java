@@ -35,7 +35,7 @@ class LeaderSyncTest {
         know(THIRD, NodeState.FOLLOWING);
     }
 
-    /** For long enough to look at the others a few times. */
+    /** Makes the node lead for long enough to poll its peers several times. */
     private void lead() {
         node.start();
         node.elect(5);
@@ -49,7 +49,7 @@ class LeaderSyncTest {
         assertThat(node.engine.calls).contains("syncCommits false");
     }
 
-    /** The machine starts anew; its disk has what was written with a sync. */
+    /** Simulates a reboot after a power loss. Only synced writes survive. */
     private void losePower() {
         node.engine.die();
         node.boot = "second";
@@ -66,7 +66,7 @@ class LeaderSyncTest {
     void leaderLeavesSyncingToTheLogOnceAllOthersFollow() {
         know(RoleFixture.OTHER, NodeState.FOLLOWING);
         lead();
-        know(THIRD, NodeState.STARTING); // may have led itself, and not be synced
+        know(THIRD, NodeState.STARTING); // This node may have been the leader and may have unsynced data.
         node.thread.pass(Duration.ofSeconds(1));
         assertThat(node.engine.calls).doesNotContain("syncCommits false");
         know(THIRD, NodeState.FOLLOWING);

@@ -172,7 +172,7 @@ class LeadershipTransferTest {
         assertThat(node.log.transfers).containsExactly(RoleFixture.OTHER);
 
         node.peers.clear();
-        node.addFollower("11.4.2-MariaDB-log"); // another patch
+        node.addFollower("11.4.2-MariaDB-log"); // Only the patch version differs.
         node.awaitFollowing();
         node.elect(7);
         node.awaitLeading();

@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Time moves when a test says so; everything runs on the test's thread. */
+/** A role executor with a manual clock. All tasks run on the test's thread. */
 final class ManualThread implements RoleExecutor {
     private record Task(long at, long number, Runnable work) {}
 
@@ -42,17 +42,21 @@ final class ManualThread implements RoleExecutor {
         });
     }
 
-    /** Something on this thread blocked for so long. */
+    /** Advances the clock without running tasks, as if this thread had blocked for {@code time}. */
     void blocked(Duration time) {
         now += time.toNanos();
     }
 
-    /** Runs what is due within {@code time}. */
+    /** Advances the clock by {@code time} and runs the tasks that become due. */
     void pass(Duration time) {
         passUntil(() -> false, time);
     }
 
-    /** Runs what is due until {@code condition} holds. @return whether it did within {@code limit} */
+    /**
+     * Advances the clock and runs due tasks until {@code condition} holds.
+     *
+     * @return whether the condition held within {@code limit}
+     */
     boolean passUntil(BooleanSupplier condition, Duration limit) {
         long end = now + limit.toNanos();
         while (!condition.getAsBoolean()) {

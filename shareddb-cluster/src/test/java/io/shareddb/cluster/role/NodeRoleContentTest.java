@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a node makes of what it finds in its engine. */
+/** Tests how a node reconciles its engine's data with the transaction history. */
 class NodeRoleContentTest {
     private final RoleFixture node = new RoleFixture();
 
     @Test
     void followsFromItsOwnLastTransactionWhenThatIsInTheHistory() {
         node.archive.commit("0-1-1", "0-5-2", "0-5-3", "0-7-4");
-        node.engine.applied = "0-1-1"; // from before its term as leader
+        node.engine.applied = "0-1-1"; // This position predates the node's term as leader.
         node.engine.originated = Optional.of("0-5-3");
         node.start();
         node.awaitFollowing();
@@ -40,7 +40,7 @@ class NodeRoleContentTest {
         node.thread.pass(Duration.ofSeconds(5));
         assertThat(node.role.view().state()).isEqualTo(NodeState.STARTING);
         assertThat(node.role.view().reason()).contains("0-5-2");
-        node.archive.commit("0-5-2"); // the new leader had it
+        node.archive.commit("0-5-2"); // The new leader had the transaction.
         node.log.barrierAnswers = true;
         node.awaitFollowing();
         assertThat(node.engine.calls).contains("follow 0-5-2").doesNotContain("wipe");
@@ -74,7 +74,7 @@ class NodeRoleContentTest {
         assertThat(node.role.view().readable()).isFalse();
         assertThat(node.role.view().decidingEpoch(RoleFixture.OWN, node.archive))
                 .isZero();
-        node.archive.commit("0-105-2"); // by the capture
+        node.archive.commit("0-105-2"); // The capture appends the transaction.
         node.awaitLeading();
         assertThat(node.role.view().decidingEpoch(RoleFixture.OWN, node.archive))
                 .isEqualTo(6);
@@ -94,7 +94,7 @@ class NodeRoleContentTest {
         assertThat(node.role.view().state()).isEqualTo(NodeState.STARTING);
         assertThat(node.role.view().reason()).contains("0-105-2");
         assertThat(node.engine.calls).doesNotContain("wipe");
-        node.archive.openEpoch(6); // another node's: clients may have been told that it was rolled back
+        node.archive.openEpoch(6); // Another node opens an epoch, so clients may have seen a rollback.
         node.awaitFollowing();
         assertThat(node.engine.calls).contains("wipe");
     }
@@ -119,7 +119,7 @@ class NodeRoleContentTest {
                 .isTrue();
     }
 
-    /** Its engine was killed as a leader, and kept a change of definitions that the log lacks. */
+    /** Simulates an engine that was killed while leading and kept a DDL statement that the log lacks. */
     private void writesBeyondItsOwnEpoch(String gtid) {
         node.archive.commit("0-105-1");
         node.archive.openEpoch(5, RoleFixture.OWN.value());
@@ -145,7 +145,7 @@ class NodeRoleContentTest {
     @Test
     void followerThatWasStartedAgainHearsFirstWhatTheLeaderKnowsToBeCommitted() {
         node.archive.commit("0-6-1");
-        node.engine.applied = "0-6-2"; // of the same epoch; what was known to be committed went back with the restart
+        node.engine.applied = "0-6-2"; // The GTID is of the same epoch. The restart lost the known commit point.
         node.start();
         node.depose(6);
         node.archive.openEpoch(6);
@@ -211,7 +211,7 @@ class NodeRoleContentTest {
                 .isTrue();
         assertThat(node.engine.calls)
                 .containsSubsequence("load", "follow 0-1-3")
-                .doesNotContain("follow "); // no replay
+                .doesNotContain("follow "); // The history is not replayed.
     }
 
     @Test
@@ -268,10 +268,10 @@ class NodeRoleContentTest {
         node.archive.commit("0-1-1", "0-1-2");
         node.archive.dropBelow(2);
         node.log.barrierAnswers = true;
-        node.start(); // no donor: the plan is on disk
+        node.start(); // No donor exists, but the reseed request is persisted.
         assertThat(node.role.view().state()).isEqualTo(NodeState.RESEEDING);
         node.engine.kill();
-        node.engine.applied = "0-1-2"; // looks whole, but is not
+        node.engine.applied = "0-1-2"; // The data appears complete, but it is not.
         node.engine.calls.clear();
         node.addDonor();
         node.snapshot = "0-1-2";

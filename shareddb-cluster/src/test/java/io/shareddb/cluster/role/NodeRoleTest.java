@@ -120,8 +120,8 @@ class NodeRoleTest {
     }
 
     /**
-     * An engine that was made anew, and has followed, need not wait until somebody says how long the history is: there
-     * may be no majority.
+     * An engine that started empty and has since followed must not wait to learn the length of the history, because
+     * there may be no quorum.
      */
     @Test
     void formerLeaderWithoutAMajorityGoesOnServingReads() {
@@ -166,7 +166,7 @@ class NodeRoleTest {
         assertThat(node.views).anyMatch(view -> !view.writable() && view.state() == NodeState.STARTING);
     }
 
-    /** What ended the former leader's engine a moment ago may have come here with the leadership. */
+    /** The statement that has just crashed the former leader's engine may have moved here with the leadership. */
     @Test
     void leadershipThatHasJustBegunStaysWhenTheEngineDiesAndComesBack() {
         node.log.transfersWork = true;
@@ -198,7 +198,7 @@ class NodeRoleTest {
         assertThat(node.log.transfers).isEmpty();
         node.thread.pass(Duration.ofSeconds(11));
         node.engine.hasRoom = false;
-        node.engine.broken = true; // it does not come back
+        node.engine.broken = true; // The engine cannot restart.
         node.engine.die();
         node.thread.pass(Duration.ofSeconds(10));
         assertThat(node.log.transfers).isEmpty();
@@ -216,7 +216,7 @@ class NodeRoleTest {
         node.elect(5);
         node.awaitLeading();
         node.thread.pass(Duration.ofSeconds(10));
-        node.engine.speechless = true; // each look fails soon, and the next one may do better
+        node.engine.speechless = true; // Each poll fails quickly, but the next one might succeed.
         node.thread.pass(RoleSettings.defaults().silence().minusSeconds(1));
         assertThat(node.leads()).isTrue();
         node.awaitFollowing();
@@ -348,7 +348,7 @@ class NodeRoleTest {
         assertThat(node.views).anyMatch(view -> view.reason().contains("exited 5 times in a row"));
     }
 
-    /** It is what they ask for that ends it, not its data. */
+    /** The clients' statements cause the crashes, so the data is not at fault. */
     @Test
     void engineThatEndsUnderClientsStatementsKeepsItsData() {
         node.archive.commit("0-1-1");
@@ -585,10 +585,10 @@ class NodeRoleTest {
     }
 
     /**
-     * Start, lead, follow, lead: with a disturbance right before each call to the engine in turn. Afterwards the node
-     * must be what the log says.
+     * Runs a node through start, leading, following and leading again. Each run injects a fault before a different
+     * engine call. Afterwards the node's role must match the Raft log.
      *
-     * @return how many calls were disturbed
+     * @return the number of calls before which a fault was injected
      */
     private static int disturbEachStep(Consumer<RoleFixture> disturbance) {
         for (int step = 0; ; step++) {

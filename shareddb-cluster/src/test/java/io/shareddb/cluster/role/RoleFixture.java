@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** One node of three, with everything around it in the test's hands. */
+/** One node of a three-node cluster, with fake collaborators that the test controls. */
 final class RoleFixture {
     static final NodeId OWN = FakeLog.OWN;
     static final NodeId OTHER = new NodeId("b");
@@ -69,9 +69,9 @@ final class RoleFixture {
         }
     };
 
-    /** As after a restart of the operator: the same disk, everything else new. */
+    /** Creates a new role on the same persistent state, as a restart of the operator does. */
     NodeRole newRole() {
-        thread.close(); // what the former role still had to do ends with its process
+        thread.close(); // Pending tasks of the previous role are lost with its process.
         RoleParts parts = new RoleParts(
                 OWN,
                 engine,
@@ -96,12 +96,12 @@ final class RoleFixture {
         return role;
     }
 
-    /** Another node that follows and can give copies. */
+    /** Adds a follower that can provide snapshots. */
     void addDonor() {
         addDonor(0);
     }
 
-    /** The same with an engine that has come so far. */
+    /** Adds a follower that can provide snapshots and has applied the history up to {@code appliedSeq}. */
     void addDonor(long appliedSeq) {
         Member donor = new Member(OTHER, "node2", "127.0.0.1", 3308, 7072, 8009);
         NodeStatus status = new NodeStatus(
@@ -109,7 +109,7 @@ final class RoleFixture {
         peers.add(new PeerStatus(donor, true, status, Duration.ZERO, ""));
     }
 
-    /** The other node says that it leads and what it knows to be committed. */
+    /** Adds a peer that reports itself as the leader and has committed up to {@code committedSeq}. */
     void addLeader(long epoch, long committedSeq) {
         Member leader = new Member(OTHER, "node2", "127.0.0.1", 3308, 7072, 8009);
         NodeStatus status = new NodeStatus(
@@ -117,7 +117,7 @@ final class RoleFixture {
         peers.add(new PeerStatus(leader, true, status, Duration.ZERO, ""));
     }
 
-    /** Another node that follows, with an engine of that version. */
+    /** Adds a follower whose engine has the given version. */
     void addFollower(String version) {
         Member follower = new Member(OTHER, "node2", "127.0.0.1", 3308, 7072, 8009);
         EngineSummary engine = new EngineSummary("MariaDB", version, 1, 3306);
@@ -133,7 +133,7 @@ final class RoleFixture {
 
     void elect(long term) {
         if (term < log.term) {
-            return; // terms never go back
+            return; // Terms never decrease.
         }
         log.term = term;
         log.leader = Optional.of(OWN);
@@ -141,7 +141,7 @@ final class RoleFixture {
         role.leadership().onLeader(term);
     }
 
-    /** Another node leads. */
+    /** Makes the other node the leader. */
     void depose(long newTerm) {
         long term = log.term;
         log.term = newTerm;
@@ -150,7 +150,7 @@ final class RoleFixture {
         role.leadership().onNotLeader(term);
     }
 
-    /** The log's leader steps down, and nobody else leads. */
+    /** Makes the Raft leader step down without a successor. */
     void losesMajority() {
         log.leader = Optional.empty();
         role.leadership().onLeaderChanged(log.leader, log.term);

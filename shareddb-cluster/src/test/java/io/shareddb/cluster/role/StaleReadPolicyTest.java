@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** What a node does for clients while it knows of no leader. */
+/** Tests how a node treats reads while it knows no leader. */
 class StaleReadPolicyTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");

@@ -18,7 +18,10 @@ public final class ToyFamily extends FakeCodec implements EngineFamily {
         return "0-" + (FIRST_EPOCH + epoch);
     }
 
-    /** The lengths of the name and of the ids decide where log segments end, and so what a simulation's seed does. */
+    /**
+     * Returns the family name. The lengths of the name and of the ids determine where log segments end, so changing
+     * them changes the schedule of each simulation seed.
+     */
     @Override
     public String name() {
         return "toy-map";

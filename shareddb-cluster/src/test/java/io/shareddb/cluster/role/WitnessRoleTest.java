@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A node without an engine follows, votes, and leads for no longer than it must. */
+/** Tests that a node without an engine follows, votes, and leads only as long as necessary. */
 class WitnessRoleTest {
     private static final NodeId B = new NodeId("b");
     private static final NodeId C = new NodeId("c");

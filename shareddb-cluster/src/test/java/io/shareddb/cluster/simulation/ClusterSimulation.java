@@ -23,8 +23,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One schedule: a cluster of whole nodes, a seed that decides everything, some seconds of trouble while clients write,
- * then peace, in which every node must serve again by itself and hold the same.
+ * Runs one schedule on a cluster of complete simulated nodes. The seed determines every event. For some seconds, faults
+ * are injected while clients write. In the recovery phase that follows, every node must resume service without help and
+ * hold the same data.
  */
 final class ClusterSimulation {
     private static final int FIRST_PORT = 7_000;
@@ -40,7 +41,7 @@ final class ClusterSimulation {
     private final SimulatedNetwork network;
     private final Ledger ledger = new Ledger(stage);
     private final List<ModelNode> nodes = new ArrayList<>();
-    private final List<NodeId> lost = new ArrayList<>(); // their volumes are
+    private final List<NodeId> lost = new ArrayList<>(); // Nodes that have lost their volumes.
     private final ModelNode.World world;
     private final int writeEveryMillis;
     private final int disturbEveryMillis;
@@ -51,8 +52,10 @@ final class ClusterSimulation {
     private int faults;
 
     /**
-     * @param directory for the archives' indexes, which are real files
-     * @param trace hears what happens
+     * Creates the schedule for {@code seed}.
+     *
+     * @param directory the location of the archives' indexes, which are real files
+     * @param trace receives a description of each event
      */
     ClusterSimulation(long seed, Path directory, ModelEngine.Kind engines, Consumer<String> trace) {
         this.seed = seed;
@@ -86,14 +89,14 @@ final class ClusterSimulation {
         founders.forEach(member -> nodes.add(new ModelNode(world, member, true)));
     }
 
-    /** A node with this number in its id, at an address of that place. */
+    /** Returns a member whose id contains {@code number} and whose ports are derived from {@code place}. */
     private static Member member(int number, int place) {
         int port = FIRST_PORT + place * 10;
         return new Member(new NodeId("n" + number), "node" + number, "127.0.0.1", port, port + 1, port + 2);
     }
 
     private @Nullable ModelNode at(PeerAddress address) {
-        for (int i = nodes.size() - 1; i >= 0; i--) { // the newest of those that ever were there
+        for (int i = nodes.size() - 1; i >= 0; i--) { // The newest node at an address wins.
             ModelNode node = nodes.get(i);
             if (node.member().api().equals(address)) {
                 return node.isUp() ? node : null;
@@ -103,8 +106,8 @@ final class ClusterSimulation {
     }
 
     /**
-     * Runs everything; throws an {@link AssertionError} if a promise is broken. Returns the number of acknowledged
-     * rows.
+     * Runs the schedule and returns the number of acknowledged rows. Throws an {@link AssertionError} if an invariant
+     * is violated.
      */
     int run() {
         stage.perform(this::script);
@@ -152,7 +155,7 @@ final class ClusterSimulation {
         after(1 + random.nextInt(2 * writeEveryMillis), this::write);
     }
 
-    /** A client of any node; what the leader refuses at once was not done. */
+    /** Simulates a write by a client of the given node. A write that the leader rejects immediately has no effect. */
     private void write(ModelNode first) {
         ModelNode leader = first.isUp()
                 ? nodes.stream()
@@ -160,13 +163,13 @@ final class ClusterSimulation {
                         .max(Comparator.comparingLong(node -> node.role().view().epoch()))
                         .orElse(first)
                 : first;
-        ModelNode target = random.nextInt(10) == 0 ? first : leader; // a deposed leader may be written to as well
+        ModelNode target = random.nextInt(10) == 0 ? first : leader; // A deposed leader can receive writes too.
         String key = "k" + ++writes;
         int rows = random.nextInt(12) == 0 ? 2 + random.nextInt(12) : 1;
         target.write(IntStream.range(0, rows).mapToObj(i -> key + "." + i).toList());
     }
 
-    // ---- trouble
+    // ---- faults
 
     private void disturb() {
         if (peace) {
@@ -174,7 +177,7 @@ final class ClusterSimulation {
         }
         faults++;
         ModelNode node = nodes.get(random.nextInt(nodes.size()));
-        if (random.nextInt(2) == 0) { // the leader is where most can go wrong
+        if (random.nextInt(2) == 0) { // Prefer the leader, where faults have the most effect.
             node = nodes.stream()
                     .filter(other -> other.isUp() && other.role().view().writable())
                     .findFirst()
@@ -240,7 +243,7 @@ final class ClusterSimulation {
         }
     }
 
-    /** Where a disk failed, only another process helps, and perhaps another machine. */
+    /** Restarts the nodes whose disk has failed, either as a new process or after a power loss. */
     private void revive() {
         for (ModelNode node : List.copyOf(nodes)) {
             if (node.hasFailed()) {
@@ -297,7 +300,10 @@ final class ClusterSimulation {
         }
     }
 
-    /** Only while enough of the others could give a copy, and the log's beginning is not all there is. */
+    /**
+     * Deletes the engine's files, but only if enough other nodes can provide a snapshot, so that the start of the log
+     * is not the only source of data.
+     */
     private void loseEngineFiles(ModelNode node) {
         long healthy = nodes.stream()
                 .filter(other -> other != node && other.isUp())
@@ -309,7 +315,7 @@ final class ClusterSimulation {
         }
     }
 
-    /** A document may be the last thing that a process writes. */
+    /** Injects occasional power losses just before and after the node writes a state document. */
     private void breakAtWrites(ModelNode node) {
         Consumer<String> mayEnd = name -> {
             if (!peace && node.isUp() && random.nextInt(150) == 0) {
@@ -349,7 +355,7 @@ final class ClusterSimulation {
     private void remove(ModelNode node) {
         leader().ifPresent(leader -> {
             Members members = leader.log().orElseThrow().committedMembers();
-            boolean whole = lost.stream().noneMatch(members::votes); // else, until that is noticed, too few may be left
+            boolean whole = lost.stream().noneMatch(members::votes); // Otherwise too few voters may remain.
             if (whole && members.votes(node.id()) && members.voters().size() > 2) {
                 trace(node.id() + " is to be removed");
                 var unused = leader.keeper().remove(node.id(), false);
@@ -357,7 +363,7 @@ final class ClusterSimulation {
         });
     }
 
-    /** A volume is lost: a fresh node comes up at the same address. Only while a majority keeps what it has. */
+    /** Simulates a lost volume: a new node starts at the same address. This happens only if a quorum keeps its data. */
     private void replace(ModelNode node) {
         if (nodes.size() >= MAX_NODES || node.wasRemoved()) {
             return;
@@ -365,13 +371,13 @@ final class ClusterSimulation {
         leader().ifPresent(leader -> {
             Members members = leader.log().orElseThrow().committedMembers();
             long whole = nodes.stream()
-                    .filter(other -> other != leader) // it may be about to lead only
+                    .filter(other -> other != leader) // The leader may still be in promotion.
                     .filter(other -> members.votes(other.id()) && other.state() == NodeState.FOLLOWING)
                     .count();
             boolean settled = leader.log()
                     .orElseThrow()
                     .members()
-                    .equals(members); // else a change may leave this one as half of two
+                    .equals(members); // Otherwise a pending change may leave this node as one of two voters.
             if (node != leader
                     && settled
                     && members.votes(node.id())
@@ -392,9 +398,12 @@ final class ClusterSimulation {
         after(random.nextInt(2_000), () -> add(member(number, place)));
     }
 
-    // ---- peace
+    // ---- recovery
 
-    /** No more trouble: within minutes every node serves, by itself, and all hold the same. */
+    /**
+     * Stops injecting faults, then checks that within minutes every node serves without help and all nodes hold the
+     * same data.
+     */
     private void peace() {
         trace("peace");
         peace = true;
@@ -411,7 +420,7 @@ final class ClusterSimulation {
         int before = ledger.acknowledgedCount();
         boolean written = stage.await(() -> isWritten(before), SHORTLY, LOOK);
         ledger.check(written, () -> "nothing is acknowledged in peace: " + describe());
-        stage.sleep(Duration.ofSeconds(2)); // whatever clients were at is over
+        stage.sleep(Duration.ofSeconds(2)); // Let pending client requests finish.
         boolean applied = stage.await(this::everybodyHasEverything, SHORTLY, LOOK);
         ledger.check(applied, () -> "not every engine has everything, seq " + ledger.lastSeq() + ": " + describe());
         members().forEach(ModelNode::checkArchive);
@@ -420,7 +429,7 @@ final class ClusterSimulation {
         trace("over: " + ledger.describe());
     }
 
-    /** Nodes that are down are started once more; nobody does anything else. */
+    /** Returns whether all nodes serve. Nodes that are down are restarted, which is the only intervention. */
     private boolean everybodyServes() {
         for (ModelNode node : List.copyOf(nodes)) {
             if (node.hasFailed()) {

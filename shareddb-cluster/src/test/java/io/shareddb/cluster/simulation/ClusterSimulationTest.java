@@ -34,12 +34,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whole clusters through seeded schedules; see {@link ClusterSimulation} for what happens and {@link Ledger} for what
- * must hold.
+ * Runs complete clusters through seeded schedules. {@link ClusterSimulation} describes the schedules and {@link Ledger}
+ * the invariants.
  *
- * <p>{@code -Dshareddb.simulation.schedules=20000 -Dshareddb.test.seed=1} run as many from that seed on, {@code
- * -Dshareddb.simulation.trace=true} tells on the standard output what happens; a failure names the seed that repeats
- * it.
+ * <p>{@code -Dshareddb.simulation.schedules=20000 -Dshareddb.test.seed=1} runs that many schedules, starting at that
+ * seed. {@code -Dshareddb.simulation.trace=true} prints the events to standard output. A failure reports the seed that
+ * reproduces it.
  */
 @Tag(Tags.RANDOM)
 class ClusterSimulationTest {
@@ -55,7 +55,7 @@ class ClusterSimulationTest {
     @Test
     void everyScheduleKeepsEveryPromise() throws Exception {
         Played all = play(SEED, SCHEDULES, seed -> engines(seed, seed % 3 == 0));
-        assertThat(all.acknowledged()).isGreaterThan(all.schedules() * 20); // it is not that nothing happened
+        assertThat(all.acknowledged()).isGreaterThan(all.schedules() * 20); // Guards against schedules that do nothing.
         assertThat(all.faults()).isGreaterThan(all.schedules() * 2);
     }
 
@@ -63,66 +63,69 @@ class ClusterSimulationTest {
         return new ModelEngine.Kind(seed % 2 == 1, seed % 4 < 2, hanging);
     }
 
-    /** Of schedules that failed once, before engines could hang. */
+    /** Returns the engine features for regression seeds that were found before the simulation had hanging engines. */
     private static ModelEngine.Kind engines(long seed) {
         return engines(seed, false);
     }
 
-    /** It is started again far behind, and learns only in peace that nobody keeps what comes next. */
+    /** The node restarts far behind and learns only during recovery that no node retains its next log entries. */
     @ParameterizedTest
     @ValueSource(longs = {3540, 3573})
     void nodeWhoseLogLacksWhatOthersDroppedBeginsAnew(long seed) throws Exception {
         play(seed, 1, each -> ModelEngine.Kind.PLAIN);
     }
 
-    /** While it was away, the leader that it has to ask for that took the place of a member that it knew. */
+    /** While the node was down, the leader that it must contact replaced a member that it knew. */
     @Test
     void nodeWhoseLogLacksWhatOthersDroppedFindsALeaderThatCameMeanwhile() throws Exception {
         play(5371, 1, each -> ModelEngine.Kind.PLAIN);
     }
 
-    /** Without the other voter it would have to acknowledge everything, which it cannot. */
+    /** Without the other voter, the lagging node would have to acknowledge every entry, which it cannot do. */
     @Test
     void voterIsNotRemovedWhileTheOtherOnesLogLacksWhatWasDropped() throws Exception {
         play(7249, 1, each -> ModelEngine.Kind.PLAIN);
     }
 
-    /** It was started again and has a newer marker since, and hears once more of entries before the older one. */
+    /**
+     * The node has restarted and has newer snapshot metadata, then receives entries from before the older snapshot
+     * again.
+     */
     @Test
     void appendThatComesAgainIsTakenAlthoughTheEntriesBeforeItAreNotInMemory() throws Exception {
         play(273, 1, ClusterSimulationTest::engines);
     }
 
-    /** People have removed a node for good, and another one's log cannot go on. */
+    /** An administrator has permanently removed one node, and the log of another node cannot continue. */
     @Test
     void nodeWhoseLogCannotServeIsReplacedInAClusterThatPeopleMadeSmaller() throws Exception {
         play(5539, 1, ClusterSimulationTest::engines);
     }
 
-    /** People would have removed the last node with a whole engine but one, which was lost then. */
+    /**
+     * An administrator would have removed one of the last two nodes with complete data, and the other one was then
+     * lost.
+     */
     @Test
     void engineThatOthersStillHaveToCopyIsNotRemoved() throws Exception {
         play(11243, 1, ClusterSimulationTest::engines);
     }
 
-    /** Every engine that is left holds a change of definitions that the log lacks; the one that led last adds it. */
+    /** Every remaining engine holds a DDL statement that the log lacks. The most recent leader appends it. */
     @ParameterizedTest
     @ValueSource(longs = {65, 112, 229, 289, 297})
     void whatOnlyTheLastLeadersEngineHoldsIsAdded(long seed) throws Exception {
         play(seed, 1, ClusterSimulationTest::engines);
     }
 
-    /**
-     * Nobody is connected to the engine, and each attempt to ask it ends without an answer before its silence is long
-     * enough.
-     */
+    /** No client is connected to the engine, and each poll fails before the unresponsiveness timeout expires. */
     @ParameterizedTest
     @ValueSource(longs = {396, 426})
     void engineThatCannotEvenBeAskedIsNoticed(long seed) throws Exception {
         play(seed, 1, each -> engines(each, true));
     }
 
-    /** What happened in all of them. */
+    /** The totals of all schedules. */
     private record Played(long schedules, long acknowledged, long faults) {}
 
     private Played play(long first, long schedules, LongFunction<ModelEngine.Kind> engines) throws Exception {
@@ -173,7 +176,7 @@ class ClusterSimulationTest {
             Map<Long, String> failures,
             LibraryErrors errors) {
         Path folder = directory.resolve("schedule-" + seed);
-        errors.take(); // from now on also of the threads that the schedule starts
+        errors.take(); // From now on, errors of the schedule's threads are collected too.
         try {
             ClusterSimulation simulation =
                     new ClusterSimulation(seed, folder, engines, TRACE ? System.out::println : what -> {});

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 
-/** A copy on its way over the simulated network; it breaks off when the donor ends or cannot be reached. */
+/** A snapshot in transit over the simulated network. Reads fail when the donor terminates or becomes unreachable. */
 final class CopyStream extends InputStream {
     private final byte[] bytes;
     private final Life receiver;

@@ -11,17 +11,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** What clients were told, and what became known of the history on any node; contradicting it ends the schedule. */
+/**
+ * Records the outcomes reported to clients and the history observed on each node. Any contradiction fails the schedule.
+ */
 final class Ledger {
-    /** A place in the history. */
+    /** One transaction of the history and its epoch. */
     private record Entry(long epoch, ModelTransaction transaction) {}
 
     private final Stage stage;
     private final List<Entry> history = new ArrayList<>();
-    private final Map<String, Long> seqs = new HashMap<>(); // by key
+    private final Map<String, Long> seqs = new HashMap<>(); // Maps row keys to sequence numbers.
     private final Map<Long, NodeId> leaders = new HashMap<>();
     private final Map<Long, NodeId> writers = new HashMap<>();
-    private final Map<String, String> acknowledged = new HashMap<>(); // key to GTID
+    private final Map<String, String> acknowledged = new HashMap<>(); // Maps row keys to GTIDs.
     private final Set<String> rolledBack = new HashSet<>();
     private int unknown;
 
@@ -44,7 +46,7 @@ final class Ledger {
                 () -> "two leaders in term " + term + ": " + known + " and " + leader);
     }
 
-    /** {@code node} read this in its archive. */
+    /** Records a transaction that {@code node} has read from its archive. */
     void committed(NodeId node, long seq, long epoch, ModelTransaction transaction) {
         Entry entry = new Entry(epoch, transaction);
         if (seq <= history.size()) {
@@ -86,7 +88,7 @@ final class Ledger {
         return history.size();
     }
 
-    /** Everything that was acknowledged is there. */
+    /** Checks that every acknowledged row is in the history. */
     void checkAcknowledged() {
         acknowledged.forEach((key, gtid) -> {
             Long seq = seqs.get(key);
@@ -102,12 +104,12 @@ final class Ledger {
         return expected;
     }
 
-    /** Whether an engine holds exactly the history. */
+    /** Returns whether {@code disk} holds exactly the rows of the history. */
     boolean isHeldBy(ModelDisk disk) {
         return disk.rows().equals(expected());
     }
 
-    /** {@code node} has an engine that does. */
+    /** Checks that the engine of {@code node} holds exactly the rows of the history. */
     void checkContent(NodeId node, ModelDisk disk) {
         Map<String, String> expected = expected();
         Map<String, String> found = disk.rows();

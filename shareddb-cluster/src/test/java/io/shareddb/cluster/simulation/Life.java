@@ -4,9 +4,9 @@ import io.shareddb.log.simulation.VirtualTime;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** One life of an operator's process: when it ends, nothing of it runs any more. */
+/** One run of a simulated operator process. After the process terminates, none of its tasks run. */
 final class Life {
-    /** Unwinds what a thread of an ended process was at. */
+    /** Unwinds the stack of a thread whose process has terminated. */
     static final class Ended extends Error {
         private static final long serialVersionUID = 1;
 
@@ -36,7 +36,10 @@ final class Life {
         over = true;
     }
 
-    /** Runs {@code task} then, if the process still lives; an end of the process in the middle of it ends it. */
+    /**
+     * Runs {@code task} after {@code delay} if the process is still alive. Termination of the process aborts a running
+     * task.
+     */
     void after(Duration delay, Runnable task) {
         time.after(delay.toNanos(), () -> run(task));
     }
@@ -49,12 +52,12 @@ final class Life {
             task.run();
         } catch (Ended e) {
             if (!over) {
-                throw e; // of another process
+                throw e; // Another process has terminated.
             }
         }
     }
 
-    /** Again and again, with a pause in between. */
+    /** Runs {@code task} repeatedly, with {@code pause} between the runs. */
     void every(Duration pause, Runnable task) {
         after(pause, () -> {
             task.run();
@@ -62,7 +65,7 @@ final class Life {
         });
     }
 
-    /** Blocks the caller, a thread of this process. */
+    /** Blocks the calling thread of this process until {@code condition} holds or {@code limit} elapses. */
     boolean await(BooleanSupplier condition, Duration limit) {
         boolean met = stage.await(() -> over || condition.getAsBoolean(), limit);
         if (over) {

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of a capture, in front of the real {@link EpochWriter}: reads the engine's binlog as its semi-synchronous
- * replica, cuts transactions of several rows into fragments, loses its connection at times and makes it again.
+ * A simulated capture that feeds the real {@link EpochWriter}. It reads the engine's binlog as a semi-synchronous
+ * replica and splits multi-row transactions into fragments. It occasionally loses its connection and reconnects.
  */
 final class ModelCapture implements CaptureSession, EpochWriter.Listener<String> {
     private final ModelEngine engine;
@@ -61,7 +61,7 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
         this.writer = new EpochWriter<>(log, archive, this);
     }
 
-    /** Blocks until the engine waits for its acknowledgements. */
+    /** Blocks until the engine has registered this capture and requires its acknowledgements. */
     void connect() {
         life.sleep(Life.micros(100 + random.nextInt(5_000)));
         if (!engine.connects()) {
@@ -78,7 +78,10 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
         wake();
     }
 
-    /** The engine ended, or the connection broke; it is made again from what was captured last. */
+    /**
+     * Handles an engine exit or a broken connection. The capture reconnects and resumes after the last captured
+     * transaction.
+     */
     void disconnected() {
         if (ended || !connected) {
             return;
@@ -102,8 +105,8 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
     }
 
     /**
-     * A commit whose acknowledgement was lost is not sent again: the place where the stream starts is acknowledged when
-     * due.
+     * Acknowledges the start position of the stream once it is committed. The engine does not resend a commit whose
+     * acknowledgement was lost.
      */
     private void acknowledgeStart(String place, long after, int mine) {
         if (ended || mine != connection) {
@@ -116,7 +119,7 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
         }
     }
 
-    /** There is something to read. */
+    /** Schedules a read, because new data is available. */
     void wake() {
         if (!reading) {
             reading = true;
@@ -126,7 +129,7 @@ final class ModelCapture implements CaptureSession, EpochWriter.Listener<String>
 
     private void read() {
         reading = false;
-        if (ended || !connected || !engine.works()) { // it wakes us when it goes on
+        if (ended || !connected || !engine.works()) { // The engine wakes the capture when it resumes.
             return;
         }
         ModelTransaction current = reads;

@@ -4,13 +4,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a model of an engine holds, at one instant.
+ * A snapshot of a simulated engine's data.
  *
- * @param position its last transaction's GTID; empty if it holds none
- * @param content in the order in which they were committed
+ * @param position the GTID of the last transaction, or an empty string if there is none
+ * @param content the transactions in commit order
  */
 record ModelCopy(String position, List<ModelTransaction> content) {
-    /** {@code position \n}, then for each transaction its GTID and its keys, with spaces between, {@code \n}. */
+    /**
+     * Serializes the snapshot. The first line is the position. Each further line has the GTID and the keys of one
+     * transaction, separated by spaces. Every line ends with {@code \n}.
+     */
     String text() {
         StringBuilder text = new StringBuilder(position).append('\n');
         content.forEach(transaction -> text.append(transaction.gtid())
@@ -20,7 +23,7 @@ record ModelCopy(String position, List<ModelTransaction> content) {
         return text.toString();
     }
 
-    /** Reads what {@link #text} wrote. */
+    /** Parses the output of {@link #text}. */
     static ModelCopy parse(String text) {
         List<String> lines = List.of(text.split("\n", -1));
         List<ModelTransaction> content = new ArrayList<>();

@@ -10,11 +10,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a model engine has written: its tables with the position in them, and its binlog. The end of a process loses
- * nothing of it.
+ * The persistent state of a simulated engine: its tables, which include the applied position, and its binlog. All of it
+ * survives a process exit.
  */
 final class ModelDisk {
-    /** A change of the tables: a transaction, or the position set by hand. */
+    /** A change to the tables: a transaction, or an explicit update of the position. */
     private record Change(
             @Nullable ModelTransaction transaction,
             @Nullable String position) {}
@@ -22,14 +22,14 @@ final class ModelDisk {
     private final List<Change> changes = new ArrayList<>();
     private final List<ModelTransaction> binlog = new ArrayList<>();
     private final Map<String, String> rows = new LinkedHashMap<>();
-    private final Set<String> definitions = new HashSet<>(); // of its own
+    private final Set<String> definitions = new HashSet<>(); // The GTIDs of local DDL statements.
     private int durable;
     private String position = "";
     private boolean empty = true;
     private boolean halfLoaded;
     private boolean torn;
 
-    /** Made with the first start. */
+    /** Returns whether the data directory is empty. The first start initializes it. */
     boolean isEmpty() {
         return empty;
     }
@@ -53,7 +53,7 @@ final class ModelDisk {
         halfLoaded = true;
     }
 
-    /** The marker of an unfinished copy goes last, durably. */
+    /** Loads the snapshot and syncs it, and only then clears the marker of an incomplete load. */
     void finishLoading(List<ModelTransaction> content, String at) {
         load(content, at);
         sync();
@@ -72,13 +72,13 @@ final class ModelDisk {
         apply(new Change(null, at));
     }
 
-    /** A row that is there already; null if none is. */
+    /** Returns a key of {@code transaction} that already exists, or null if there is none. */
     @Nullable
     String conflict(ModelTransaction transaction) {
         return transaction.keys().stream().filter(rows::containsKey).findFirst().orElse(null);
     }
 
-    /** As an applier does: the position lies in the tables, so both change together. */
+    /** Applies a transaction like an applier. The position is stored in the tables, so both change atomically. */
     void applied(ModelTransaction transaction) {
         apply(new Change(transaction, transaction.gtid()));
     }
@@ -87,24 +87,24 @@ final class ModelDisk {
         apply(new Change(null, to));
     }
 
-    /** The first half of a commit of its own. */
+    /** Performs the first phase of a local commit, which writes the binlog. */
     void logged(ModelTransaction transaction) {
         binlog.add(transaction);
     }
 
-    /** The second half. */
+    /** Performs the second phase of a local commit, which updates the tables. */
     void committed(ModelTransaction transaction) {
         if (!holds(transaction)) {
             apply(new Change(transaction, null));
         }
     }
 
-    /** A change of definitions: it is there at once, and nothing takes it back. */
+    /** Executes a DDL statement. It takes effect immediately and cannot be rolled back. */
     void defined(ModelTransaction transaction) {
         logged(transaction);
         committed(transaction);
         definitions.add(transaction.gtid());
-        durable = changes.size(); // engines sync their tables with each, whatever they do about commits
+        durable = changes.size(); // Engines sync on each DDL statement, regardless of their commit settings.
     }
 
     private boolean holds(ModelTransaction transaction) {
@@ -122,12 +122,12 @@ final class ModelDisk {
         }
     }
 
-    /** What it has applied as a follower. */
+    /** Returns the position that the engine has applied as a follower. */
     String position() {
         return position;
     }
 
-    /** What it wrote itself, committed or not. */
+    /** Returns the local transactions, whether committed or not. */
     List<ModelTransaction> binlog() {
         return binlog;
     }
@@ -136,12 +136,12 @@ final class ModelDisk {
         return binlog.isEmpty() ? "" : binlog.get(binlog.size() - 1).gtid();
     }
 
-    /** By key. */
+    /** Returns the GTID of each row by its key. */
     Map<String, String> rows() {
         return rows;
     }
 
-    /** In the order in which they were committed here. */
+    /** Returns the transactions in local commit order. */
     List<ModelTransaction> transactions() {
         List<ModelTransaction> all = new ArrayList<>();
         for (Change change : changes) {
@@ -152,7 +152,7 @@ final class ModelDisk {
         return all;
     }
 
-    /** What comes next to what it holds, of its own or not. */
+    /** Returns the number that follows the last applied or local transaction. */
     long nextNumber() {
         return 1 + Math.max(ModelTransaction.number(position), ModelTransaction.number(lastLogged()));
     }
@@ -162,12 +162,14 @@ final class ModelDisk {
         torn = false;
     }
 
-    /** A commit of its own was not synced: a loss of power takes different things from tables and binlog. */
+    /**
+     * Records that a local commit was not synced. A power loss can then leave the tables and the binlog inconsistent.
+     */
     void leftUnsynced() {
         torn = true;
     }
 
-    /** Time has passed: the engine syncs its tables by itself. */
+    /** Simulates the engine's periodic background sync of its tables. */
     void settle() {
         if (!torn) {
             sync();
@@ -175,8 +177,8 @@ final class ModelDisk {
     }
 
     /**
-     * A start after the end of the process: what was logged and not committed is cut off, as far back as there is no
-     * change of definitions; what lies before one is committed.
+     * Simulates crash recovery. Logged transactions up to the last DDL statement are committed. Later uncommitted
+     * transactions are removed from the binlog.
      */
     void recover() {
         int kept = 0;
@@ -187,7 +189,7 @@ final class ModelDisk {
         binlog.subList(kept, binlog.size()).removeIf(transaction -> !holds(transaction));
     }
 
-    /** The machine ends: the last commits may be gone, the last ones first, or some of them. */
+    /** Simulates a power loss, which drops either a suffix or an arbitrary subset of the unsynced commits. */
     void losePower(Random random) {
         if (!torn) {
             keep(durable + random.nextInt(changes.size() - durable + 1));

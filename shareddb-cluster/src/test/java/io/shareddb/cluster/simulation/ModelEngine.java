@@ -35,44 +35,46 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of an engine that the operator runs: commits that wait for an acknowledgement with their transaction in the
- * binlog, an applier with its position in the tables, a start that cuts off what nobody acknowledged. It outlives the
- * operator's process. As MariaDB does it; what it is asked takes virtual time.
+ * A simulated managed engine that behaves like MariaDB. A commit writes its transaction to the binlog and then waits
+ * for an acknowledgement. The applier stores its position in the tables, and a start truncates unacknowledged
+ * transactions.
+ *
+ * <p>The engine outlives the operator process. Calls to it consume virtual time.
  */
 final class ModelEngine implements EngineProcess, Engine {
     private static final String FOLLOWER = "0-1";
     private static final int DEFINITION_EVERY = 5;
 
-    /** Whoever has to connect first gives up after that. */
+    /** The time after which a connection attempt fails. */
     private static final Duration CONNECTING = Duration.ofSeconds(5);
 
     /**
-     * What it can do besides.
+     * The optional behaviours of an engine.
      *
-     * @param files its files may be replaced by those of another engine
-     * @param definitions some of its transactions change definitions
-     * @param hanging at times it does nothing, until it is killed or for a while
+     * @param files whether its files can be replaced with those of another engine
+     * @param definitions whether some of its transactions are DDL statements
+     * @param hanging whether it occasionally hangs, either temporarily or until it is killed
      */
     record Kind(boolean files, boolean definitions, boolean hanging) {
-        /** Nothing. */
+        /** An engine without optional behaviours. */
         static final Kind PLAIN = new Kind(false, false, false);
     }
 
-    /** A commit on its way. */
+    /** A commit that waits for its acknowledgement. */
     private record Waiting(ModelTransaction transaction, Consumer<Result> told) {}
 
-    /** What has reached a process that hangs. */
+    /** A message that arrived while the engine was hanging. */
     private record Unread(Runnable resumed, Runnable lost) {}
 
-    /** What a session hears of its commit. */
+    /** The outcome of a commit as the session sees it. */
     sealed interface Result {
-        /** The engine says OK. */
+        /** The engine responded with OK. */
         record Done(Gtid gtid) implements Result {}
 
-        /** It was rolled back before anybody else could know of it. */
+        /** The engine rolled the transaction back before it became visible. */
         record Refused() implements Result {}
 
-        /** The connection broke. */
+        /** The connection was lost. */
         record Lost() implements Result {}
     }
 
@@ -84,7 +86,7 @@ final class ModelEngine implements EngineProcess, Engine {
     private final @Nullable ModelFiles files;
     private Life operator;
 
-    // In the memory of its process.
+    // Volatile state.
     private boolean alive;
     private boolean following;
     private boolean open;
@@ -97,7 +99,7 @@ final class ModelEngine implements EngineProcess, Engine {
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private @Nullable ModelCapture capture;
     private CompletableFuture<Integer> exited = new CompletableFuture<>();
-    private int applierRuns; // an applier that was stopped does nothing more
+    private int applierRuns; // Incremented to cancel the previous applier.
     private Runnable onFollow = () -> {};
 
     ModelEngine(String name, Life operator, Random random, Kind kind) {
@@ -108,7 +110,7 @@ final class ModelEngine implements EngineProcess, Engine {
         this.files = kind.files() ? new ModelFiles(family, this::replaceBy) : null;
     }
 
-    /** Another process administers it from now on. */
+    /** Attaches the engine to a new operator process. */
     void administeredBy(Life life, Runnable follows) {
         operator = life;
         onFollow = follows;
@@ -118,9 +120,9 @@ final class ModelEngine implements EngineProcess, Engine {
         return disk;
     }
 
-    // ---- what happens to it
+    // ---- faults and clock
 
-    /** It ends by itself, or is killed by somebody. */
+    /** Simulates a crash or a kill of the engine process. */
     void die() {
         if (!alive) {
             return;
@@ -145,12 +147,12 @@ final class ModelEngine implements EngineProcess, Engine {
         exited.complete(137);
     }
 
-    /** From now on it does nothing, and its process goes on. */
+    /** Makes the engine unresponsive while its process stays alive. */
     void hang() {
         hangs = alive;
     }
 
-    /** It goes on with what has reached it meanwhile. */
+    /** Ends a hang and processes the messages that arrived during it. */
     void resume() {
         hangs = false;
         while (!hangs && !unread.isEmpty()) {
@@ -162,19 +164,19 @@ final class ModelEngine implements EngineProcess, Engine {
         }
     }
 
-    /** The machine ends. */
+    /** Simulates a power loss of the machine. */
     void losePower() {
         die();
         disk.losePower(random);
     }
 
-    /** The data directory is gone. */
+    /** Simulates the loss of the data directory. */
     void loseFiles() {
         die();
         disk.wipe();
     }
 
-    /** A second has passed. */
+    /** Runs the engine's periodic background sync. */
     void tick() {
         if (works()) {
             disk.settle();
@@ -183,7 +185,9 @@ final class ModelEngine implements EngineProcess, Engine {
 
     // ---- sessions
 
-    /** A session commits; it hears the result when the engine has acknowledgements for it. */
+    /**
+     * Commits a transaction for a session. The callback receives the result once the engine has the acknowledgement.
+     */
     void commit(List<String> keys, Consumer<Result> told) {
         if (!alive) {
             told.accept(new Result.Lost());
@@ -210,7 +214,7 @@ final class ModelEngine implements EngineProcess, Engine {
         }
     }
 
-    /** Everything in the binlog up to this transaction is acknowledged. */
+    /** Acknowledges all binlog transactions up to and including {@code gtid}. */
     void acknowledge(ModelCapture from, String gtid) {
         if (from != capture) {
             return;
@@ -235,21 +239,25 @@ final class ModelEngine implements EngineProcess, Engine {
         commit.told().accept(new Result.Done(family.gtid(commit.transaction().gtid())));
     }
 
-    /** {@code KILL} of the sessions that wait: their commits go on without an acknowledgement. */
+    /** Simulates {@code KILL} of all waiting sessions, whose commits then complete without an acknowledgement. */
     void releaseAll() {
         while (!waiting.isEmpty()) {
             release(waiting.remove());
         }
     }
 
-    // ---- replication, both ways
+    // ---- capture and applier
 
-    /** It runs, and does not hang. */
+    /** Returns whether the engine is running and not hanging. */
     boolean works() {
         return alive && !hangs;
     }
 
-    /** Blocks for as long as somebody would who connects to it. @return whether that worked */
+    /**
+     * Blocks for the duration of a connection attempt.
+     *
+     * @return whether the attempt succeeded
+     */
     boolean connects() {
         return await(() -> !hangs, CONNECTING) && alive;
     }
@@ -264,7 +272,7 @@ final class ModelEngine implements EngineProcess, Engine {
         }
     }
 
-    /** The first own transaction behind a position; null: none yet. */
+    /** Returns the first local transaction after {@code number}, or null if there is none yet. */
     @Nullable
     ModelTransaction after(long number) {
         for (ModelTransaction transaction : disk.binlog()) {
@@ -275,12 +283,12 @@ final class ModelEngine implements EngineProcess, Engine {
         return null;
     }
 
-    /** Which applier runs; 0 when none does. */
+    /** Returns the generation of the running applier, or 0 if none is running. */
     int applier() {
         return alive && following ? applierRuns : 0;
     }
 
-    /** The applier brings this one; false if it stops there. */
+    /** Applies a replicated transaction. Returns false if the applier stops at it. */
     boolean apply(ModelTransaction transaction) {
         String conflict = disk.conflict(transaction);
         if (conflict != null) {
@@ -325,7 +333,7 @@ final class ModelEngine implements EngineProcess, Engine {
 
     @Override
     public boolean start() {
-        die(); // what an earlier operator left
+        die(); // Kills the process that a previous operator left running.
         operator.sleep(Duration.ofMillis(100 + random.nextInt(500)));
         if (random.nextInt(40) == 0) {
             throw new EngineException("the port is in use");
@@ -353,7 +361,7 @@ final class ModelEngine implements EngineProcess, Engine {
         die();
     }
 
-    /** A shutdown lets commits go that wait. */
+    /** Shuts the engine down, which releases the waiting commits. */
     @Override
     public void stop(Duration grace) {
         if (alive) {
@@ -541,7 +549,7 @@ final class ModelEngine implements EngineProcess, Engine {
         answers(SILENCE_OF_LEADER);
     }
 
-    // ---- copies
+    // ---- snapshots
 
     @Override
     public SnapshotSource snapshotSource() {
@@ -549,7 +557,8 @@ final class ModelEngine implements EngineProcess, Engine {
     }
 
     /**
-     * Everything that is committed, at one instant: not a change of definitions that waits, which can be seen already.
+     * Returns a serialized snapshot of all committed transactions. It excludes DDL statements that are already visible
+     * but still wait for an acknowledgement.
      */
     String copy() {
         Set<String> waits = new HashSet<>();
@@ -569,7 +578,10 @@ final class ModelEngine implements EngineProcess, Engine {
         return Optional.ofNullable(files);
     }
 
-    /** The folder goes, and the other one takes its name; the operator may end between. */
+    /**
+     * Deletes the data directory and moves the received one into its place. The operator may terminate between the two
+     * steps.
+     */
     private void replaceBy(ModelCopy copy) {
         if (alive) {
             throw new IllegalStateException("its files are replaced while it runs");

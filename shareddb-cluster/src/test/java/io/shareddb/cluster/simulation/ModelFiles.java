@@ -11,13 +11,21 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Files of another engine: received beside what this one holds, which stays until they take its place. */
+/**
+ * Receives the files of another engine and stages them. The engine's current data is kept until the files are
+ * installed.
+ */
 final class ModelFiles implements FileCopies {
     private final EngineFamily family;
     private final Consumer<ModelCopy> replace;
     private @Nullable ModelCopy received;
 
-    /** @param replace puts a copy in the place of what the engine holds; takes time, in which the operator may end */
+    /**
+     * Creates an empty staging area.
+     *
+     * @param replace replaces the engine's data with a snapshot; this takes time, during which the operator may
+     *     terminate
+     */
     ModelFiles(EngineFamily family, Consumer<ModelCopy> replace) {
         this.family = family;
         this.replace = replace;

@@ -59,15 +59,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node through all lives of its operator and its engine: put together as a server does it, of real and simulated
- * parts.
+ * One simulated node, which persists across restarts of its operator and engine. It is wired like a real server, from
+ * real and simulated components.
  */
 final class ModelNode {
     private static final Duration POLL_PEERS = Duration.ofMillis(500);
     private static final Duration LOOK_AT_STORAGE = Duration.ofMillis(250);
     private static final Duration OBSERVE = Duration.ofMillis(20);
 
-    /** What all nodes of a schedule share. */
+    /** The objects that all nodes of a schedule share. */
     record World(
             Stage stage,
             VirtualTime time,
@@ -80,7 +80,7 @@ final class ModelNode {
             Consumer<String> trace,
             Shape shape) {}
 
-    /** Sizes that differ from schedule to schedule. */
+    /** The parameters that vary between schedules. */
     record Shape(
             int segmentBytes,
             int markerEvery,
@@ -92,18 +92,18 @@ final class ModelNode {
     private final World world;
     private final MemoryStateStore store = new MemoryStateStore();
     private final ModelEngine engine;
-    private Member own; // under another id once it has given up its log
+    private Member own; // Gets a new id when the node discards its log.
     private MemoryDisk disk;
     private int boots = 1;
     private boolean removed;
     private @Nullable Running running;
 
-    /** One of the formation, a founder, or one that has to be taken in first. */
+    /** Creates a node. A founder is an initial member; any other node must first join the cluster. */
     ModelNode(World world, Member own, boolean founder) {
         this.world = world;
         this.own = own;
         this.disk = new MemoryDisk("disk of " + own.id());
-        store.write("node", "{\"id\":\"" + own.id() + "\"}"); // with the id that it is given here
+        store.write("node", "{\"id\":\"" + own.id() + "\"}"); // Forces the id that the simulation has chosen.
         if (founder) {
             LocalNode local = LocalNode.open(store, own.name(), world.random());
             local.agree(world.formation());
@@ -135,17 +135,17 @@ final class ModelNode {
         return engine;
     }
 
-    /** The operator's process runs. */
+    /** Returns whether the operator process is running. */
     boolean isUp() {
         return running != null;
     }
 
-    /** It has learnt that it is no member any more. */
+    /** Returns whether the node has learned that it is no longer a member. */
     boolean wasRemoved() {
         return removed;
     }
 
-    /** The log failed: only another process helps. */
+    /** Returns whether the Raft log has failed, which only a restart can repair. */
     boolean hasFailed() {
         Running now = running;
         return now != null && now.failed;
@@ -179,7 +179,7 @@ final class ModelNode {
                 : now.role.view().state();
     }
 
-    /** It does what a node is there for. */
+    /** Returns whether the node is a follower or a writable leader, and is not stopping. */
     boolean serves() {
         Running now = running;
         if (now == null || !now.joined() || now.stopping) {
@@ -194,7 +194,7 @@ final class ModelNode {
         return now != null && now.proxy.write(keys);
     }
 
-    /** Something arrives at the operator's process. */
+    /** Runs {@code task} in the operator process, if that is running. */
     void run(Runnable task) {
         Running now = running;
         if (now != null) {
@@ -218,7 +218,7 @@ final class ModelNode {
                 null);
     }
 
-    /** Passed on, once, if another node leads. */
+    /** Handles a join request. If another node leads, the request is forwarded to it, at most once. */
     CompletionStage<JoinResult> join(JoinRequest request) {
         Running now = running();
         Optional<Member> leader =
@@ -232,13 +232,13 @@ final class ModelNode {
         running().keeper.announced(member);
     }
 
-    /** A process begins. */
+    /** Starts a new operator process. */
     void start() {
         if (running != null) {
             throw new IllegalStateException(own.id() + " runs");
         }
         LocalNode local = LocalNode.open(store, own.name(), world.random());
-        if (local.returning()) { // what an attempt to come back had begun is laid aside as well
+        if (local.returning()) { // The log of an earlier attempt to rejoin is discarded too.
             own = new Member(local.id(), own.name(), own.host(), own.mysqlPort(), own.apiPort(), own.uiPort());
             disk = new MemoryDisk("disk of " + own.id());
         }
@@ -252,7 +252,7 @@ final class ModelNode {
         }
     }
 
-    /** The operator's process ends at this instant; its engine goes on. */
+    /** Kills the operator process. The engine keeps running. */
     void killOperator() {
         Running now = running;
         if (now != null) {
@@ -263,7 +263,7 @@ final class ModelNode {
         }
     }
 
-    /** The machine ends at this instant. */
+    /** Simulates a power loss of the machine. */
     void losePower(MemoryDisk.Tearing tearing) {
         world.trace().accept(own.id() + ": the power is lost");
         Running now = running;
@@ -276,7 +276,7 @@ final class ModelNode {
         boots++;
     }
 
-    /** Ends in order; then the process is gone. */
+    /** Stops the node gracefully and then terminates the operator process. */
     void stop() {
         Running now = running;
         if (now != null && now.joined()) {
@@ -290,7 +290,7 @@ final class ModelNode {
         }
     }
 
-    /** Reads the whole history that it still has. */
+    /** Reads the node's entire retained history and checks it against the ledger. */
     void checkArchive() {
         Running now = running();
         Committed end = now.archive.committed();
@@ -327,7 +327,7 @@ final class ModelNode {
                 + " engine at " + engine.disk().position() + "/" + engine.disk().lastLogged();
     }
 
-    /** What one process is made of. */
+    /** The components of one operator process. */
     private final class Running implements LeadershipListener {
         private final LocalNode local;
         private final Life life = new Life(world.stage(), world.time());
@@ -435,7 +435,7 @@ final class ModelNode {
             }
         }
 
-        /** The process ends and is started again, under another id. */
+        /** Restarts the operator process under a new node id. */
         private void beginAnew() {
             world.trace().accept(own.id() + " begins anew: its log lacks what nobody keeps");
             world.time().after(0, () -> {
@@ -498,7 +498,7 @@ final class ModelNode {
             archive.close();
         }
 
-        /** Reads what is new in the archive. */
+        /** Reports new transactions in the archive to the ledger. */
         private void observe() {
             if (!logRuns || archive.committed().seq() == 0) {
                 return;
@@ -515,18 +515,18 @@ final class ModelNode {
                         record = cursor.next(Duration.ZERO)) {
                     seen(record);
                 }
-            } catch (IllegalStateException e) { // its log begins inside of a transaction that is not over
+            } catch (IllegalStateException e) { // The log starts inside an unfinished transaction.
                 observed = null;
             } catch (InterruptedException e) {
                 throw new IllegalStateException("nobody interrupts", e);
             }
         }
 
-        /** Until one of the members does it. */
+        /** Sends join requests until a member accepts this node. */
         void askToBeTakenIn() {
             for (Member member : directory.others(own.id())) {
                 if (member.api().equals(own.api())) {
-                    continue; // its former id
+                    continue; // This member is the node's own former id.
                 }
                 boolean empty = !local.returning();
                 var unused = peers.join(member.api(), new JoinRequest("simulation", own, empty, false))
@@ -560,7 +560,7 @@ final class ModelNode {
             local.markJoined(result.formation());
             life.after(
                     Duration.ZERO,
-                    () -> { // with what is on disk now
+                    () -> { // Restart with the state that is now on disk.
                         if (running == this) {
                             end();
                             running = null;
@@ -654,7 +654,7 @@ final class ModelNode {
         return false;
     }
 
-    /** What storage may drop. */
+    /** Exposes the log and the archive to {@link Storage} for retention. */
     private record KeptHistory(RaftReplicatedLog log, LogArchive archive) implements Storage.History {
         @Override
         public List<LogSegment> segments() {

@@ -16,9 +16,11 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of the proxy on a node that leads, and of its clients: sessions execute, perhaps think within a transaction,
- * and commit. What they are told follows the proxy's rule: an OK is passed on when its GTID is committed in the log; if
- * the epoch ends before, the log tells what became of it.
+ * A simulated proxy on the leader, together with its clients. A session executes a write, may idle inside its
+ * transaction, and commits.
+ *
+ * <p>Results follow the real proxy's rule: an OK is forwarded once its GTID is committed in the log. If the epoch ends
+ * first, the log determines the outcome.
  */
 final class ModelProxy implements Clients {
     private static final Duration LOOK = Duration.ofMillis(20);
@@ -32,7 +34,7 @@ final class ModelProxy implements Clients {
         OVER
     }
 
-    /** A session's write. */
+    /** One write of a session. */
     private static final class Write {
         final List<String> keys;
         final boolean transaction;
@@ -70,7 +72,10 @@ final class ModelProxy implements Clients {
         served.addListener(this::onRole);
     }
 
-    /** A client that is connected to this node writes; false if that cannot be done here now, and nothing was done. */
+    /**
+     * Starts a write by a client of this node. Returns false, without any effect, if the node does not accept writes
+     * now.
+     */
     boolean write(List<String> keys) {
         NodeRole now = role;
         if (now == null || !now.view().writable() || now.view().switching()) {
@@ -105,7 +110,7 @@ final class ModelProxy implements Clients {
         engine.commit(write.keys, result -> answered(write, result));
     }
 
-    /** The engine's answer; the session may have been given up meanwhile. */
+    /** Handles the engine's response. The session may have been abandoned in the meantime. */
     private void answered(Write write, ModelEngine.Result result) {
         if (write.phase == Phase.OVER || life.isOver()) {
             return;
@@ -138,7 +143,7 @@ final class ModelProxy implements Clients {
     }
 
     private void resolve(Write write, Gtid gtid, int looks) {
-        long reached = decidingEpoch(); // before the next question, so that its "no" is final
+        long reached = decidingEpoch(); // Read the epoch first, so that "not committed" below is final.
         if (archive.isCommitted(gtid)) {
             acknowledge(write, gtid);
         } else if (reached > write.epoch) {
@@ -169,7 +174,7 @@ final class ModelProxy implements Clients {
         open.remove(write);
     }
 
-    /** Leadership is over: connections to the engine are given up, and with them what was not committed. */
+    /** Abandons the engine connections and their uncommitted writes when the node stops being writable. */
     private void onRole(RoleView view) {
         boolean fenced = writable && !view.writable();
         writable = view.writable();
@@ -177,13 +182,13 @@ final class ModelProxy implements Clients {
             return;
         }
         for (Write write : List.copyOf(open)) {
-            if (write.phase != Phase.HELD) { // of those the log tells
+            if (write.phase != Phase.HELD) { // The log determines the outcome of held writes.
                 giveUp(write);
             }
         }
     }
 
-    /** The engine may not notice in time that the connection is gone. */
+    /** Abandons a write. It may still commit, because the engine may detect the closed connection too late. */
     private void giveUp(Write write) {
         boolean mayCommit = write.phase == Phase.COMMITTING || (write.phase == Phase.EXECUTING && !write.transaction);
         boolean goesOn = write.phase == Phase.EXECUTING && mayCommit && random.nextBoolean();
@@ -198,7 +203,7 @@ final class ModelProxy implements Clients {
         }
     }
 
-    /** The operator's process is gone, and with it all connections to the engine. */
+    /** Simulates the termination of the operator process, which closes all engine connections. */
     void die() {
         for (Write write : List.copyOf(open)) {
             if (write.phase == Phase.HELD) {

@@ -12,7 +12,7 @@ import java.util.Iterator;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** A model of a relay and of the applier that it feeds, in front of the real archive. */
+/** A simulated relay and applier that read from the real archive. */
 final class ModelRelay {
     private static final int DOUBTS = 10;
 
@@ -28,7 +28,7 @@ final class ModelRelay {
         this.random = random;
     }
 
-    /** The engine was told to follow. */
+    /** Starts to feed the engine after it was set to follow. */
     void serve() {
         int applier = engine.applier();
         life.after(Duration.ofMillis(random.nextInt(20)), () -> find(applier, DOUBTS));
@@ -46,7 +46,7 @@ final class ModelRelay {
         try {
             Resolution place =
                     archive.resolve(engine.family().position(engine.disk().position()));
-            if (place.diverged() && doubts > 0) { // it may only be ahead of what is known here
+            if (place.diverged() && doubts > 0) { // The engine may only be ahead of this node's commit point.
                 life.after(Duration.ofMillis(100), () -> find(applier, doubts - 1));
                 return;
             }
@@ -55,7 +55,7 @@ final class ModelRelay {
                 return;
             }
             cursor = archive.read(place.nextSeq());
-        } catch (IllegalStateException e) { // dropped by retention at this moment
+        } catch (IllegalStateException e) { // Retention has just dropped the transaction.
             life.after(Duration.ofMillis(200), () -> find(applier, doubts));
             return;
         }
@@ -74,7 +74,7 @@ final class ModelRelay {
         @Nullable TransactionRecord record;
         try {
             record = cursor.next(Duration.ZERO);
-        } catch (IllegalStateException | UncheckedIOException e) { // dropped by retention at this moment
+        } catch (IllegalStateException | UncheckedIOException e) { // Retention has just dropped the transaction.
             life.after(Duration.ofMillis(200), () -> find(applier, DOUBTS));
             return;
         } catch (InterruptedException e) {

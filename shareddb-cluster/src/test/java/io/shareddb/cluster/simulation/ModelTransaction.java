@@ -5,13 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * What a transaction of a model engine is: unique inserts.
+ * A transaction of a simulated engine, which inserts unique keys.
  *
- * @param gtid an id of {@link io.shareddb.cluster.role.ToyFamily}
- * @param keys the rows that it inserts, in order
+ * @param gtid an id in the format of {@link io.shareddb.cluster.role.ToyFamily}
+ * @param keys the keys of the inserted rows, in order
  */
 record ModelTransaction(String gtid, List<String> keys) {
-    /** Within its domain. */
+    /** Returns the number of this transaction within its GTID domain. */
     long number() {
         return number(gtid);
     }
@@ -20,7 +20,7 @@ record ModelTransaction(String gtid, List<String> keys) {
         return gtid.isEmpty() ? 0 : Long.parseLong(gtid.substring(gtid.lastIndexOf('-') + 1));
     }
 
-    /** One event per row. */
+    /** Returns one event per row. */
     List<ByteBuffer> events() {
         return keys.stream()
                 .map(key -> StandardCharsets.US_ASCII.encode(key + "\n").asReadOnlyBuffer())

@@ -18,11 +18,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster API over the simulated network: a question may get no answer within its limit. */
+/** The cluster API over the simulated network. A request times out if it gets no response. */
 final class SimulatedPeers implements PeerClient {
     private static final Duration LIMIT = Duration.ofSeconds(2);
 
-    /** Who is at an address now. */
+    /** Finds the node that currently runs at an address. */
     interface Directory {
         @Nullable
         ModelNode at(PeerAddress address);

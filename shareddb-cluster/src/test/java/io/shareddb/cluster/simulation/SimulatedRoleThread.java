@@ -11,7 +11,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A role's thread in virtual time: one task at a time, each of which may block; it may be late, and stall for a while.
+ * A role executor on virtual time. Tasks run one at a time and may block. Each task starts after a random delay, which
+ * is occasionally a long stall.
  */
 final class SimulatedRoleThread implements RoleExecutor {
     private static final int STALLS = 2_000;

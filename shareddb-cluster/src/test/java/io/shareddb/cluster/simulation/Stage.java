@@ -12,12 +12,12 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs code that blocks on virtual time, the same way each time: of all threads one runs. It runs events; when one of
- * them has to wait, another thread goes on with the next event until the wait is over. So only waiting costs a change
- * of threads.
+ * Runs blocking code deterministically on virtual time. Only one thread runs at a time, and it executes the events.
+ * When an event blocks, another thread continues with the next event until the wait ends. Only blocking therefore costs
+ * a thread switch.
  */
 final class Stage {
-    /** The schedule is over: unwinds whoever still waits. */
+    /** Unwinds the threads that are still waiting when the schedule ends. */
     static final class Over extends Error {
         private static final long serialVersionUID = 1;
 
@@ -59,14 +59,17 @@ final class Stage {
                 }
             } catch (Over e) {
                 return;
-            } catch (Throwable e) { // whatever it is, it ends the schedule
+            } catch (Throwable e) { // Any failure ends the schedule.
                 fail(e);
             }
             ended.countDown();
         }
     }
 
-    /** What it is that broke, even if the code that is tested swallows the exception. */
+    /**
+     * Ends the schedule and records its first failure, so that it is reported even if the code under test swallows the
+     * exception.
+     */
     void fail(Throwable cause) {
         if (failure == null) {
             failure = cause;
@@ -74,7 +77,9 @@ final class Stage {
         over = true;
     }
 
-    /** Runs events until {@code script}, itself the first of them, is through or something fails. */
+    /**
+     * Runs {@code script} as the first event, and runs further events until the script finishes or a failure occurs.
+     */
     void perform(Runnable script) {
         time.after(0, () -> {
             script.run();
@@ -85,7 +90,7 @@ final class Stage {
         first.baton.release();
         try {
             ended.await();
-            for (Performer performer : all) { // one after the other, so that their unwinding has an order too
+            for (Performer performer : all) { // One at a time, so that unwinding is deterministic too.
                 performer.baton.release();
                 performer.join();
             }
@@ -112,12 +117,15 @@ final class Stage {
         return made;
     }
 
-    /** Other events happen until {@code condition} holds; false if it does not within {@code limit}. */
+    /** Runs other events until {@code condition} holds. Returns false if it does not hold within {@code limit}. */
     boolean await(BooleanSupplier condition, Duration limit) {
         return await(condition, limit, LOOK);
     }
 
-    /** The same with another pause between two looks at {@code condition}. */
+    /**
+     * Runs other events until {@code condition} holds, and polls it once per {@code pause}. Returns false if it does
+     * not hold within {@code limit}.
+     */
     boolean await(BooleanSupplier condition, Duration limit, Duration pause) {
         if (condition.getAsBoolean()) {
             return true;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with {@link ModelCopy} as its snapshot format.
  */
 class ToyEngineTest {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1); // virtual time
+    private static final Duration TIMEOUT = Duration.ofMinutes(1); // Measured in virtual time.
     private static final Duration POLL = Duration.ofMillis(20);
 
     /** An empty engine that lacks more transactions than this gets a snapshot instead of a replay. */

@@ -1,6 +1,7 @@
 /**
- * A whole cluster on virtual time: the real role, membership, log, archive and epoch writer of each node; engines,
- * captures, relays and clients are models. Start at {@link io.shareddb.cluster.simulation.ClusterSimulationTest}.
+ * Simulates a complete cluster on virtual time. Each node runs the real role, membership, log, archive and epoch
+ * writer. Engines, captures, relays and clients are simulated. Start at
+ * {@link io.shareddb.cluster.simulation.ClusterSimulationTest}.
  */
 @NullMarked
 package io.shareddb.cluster.simulation;

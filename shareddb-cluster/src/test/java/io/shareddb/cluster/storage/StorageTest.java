@@ -22,7 +22,9 @@ class StorageTest {
     private static final long GIGABYTE = 1_000_000_000;
     private static final int HOUR = 3_600_000;
 
-    /** Files of 100 entries and 1 GB each; entry n holds transaction n, made at n minutes. */
+    /**
+     * A history with segments of 100 entries and 1 GB each. Entry n holds transaction n, which was written at minute n.
+     */
     private static final class FakeHistory implements Storage.History {
         final List<LogSegment> segments = new ArrayList<>();
         long released;
@@ -176,7 +178,7 @@ class StorageTest {
         assertThat(storage.status().level()).isEqualTo(DiskLevel.REFUSE);
         assertThat(storage.refusal()).contains("the disk of db1 is nearly full");
 
-        free = GIGABYTE + 1; // not enough to be sure
+        free = GIGABYTE + 1; // This is within the hysteresis margin.
         storage.look();
         assertThat(storage.refusal()).isPresent();
 
@@ -204,7 +206,7 @@ class StorageTest {
         assertThat(storage.refusal()).contains("the disk of db1 cannot be written");
         assertThat(storage.trouble()).contains("its disk cannot be written: Input/output error");
         assertThat(storage.yields()).isTrue();
-        assertThat(history.segments).hasSize(10); // nothing is cleaned up there
+        assertThat(history.segments).hasSize(10); // A failed disk is not cleaned up.
 
         failure = Optional.empty();
         storage.look();
@@ -296,7 +298,7 @@ class StorageTest {
         free = GIGABYTE / 2;
         storage.look();
 
-        peers.set(1, peer("db3", true, full)); // the other two are no majority without it
+        peers.set(1, peer("db3", true, full)); // The other two nodes have no quorum without this one.
         storage.look();
         assertThat(storage.yields()).isFalse();
 

@@ -3,30 +3,37 @@ package io.shareddb.engine.role;
 import io.shareddb.engine.EngineProcess;
 import java.util.concurrent.CompletionStage;
 
-/** The sessions that write to this node's engine, as far as a role must know of them. Thread-safe, does not block. */
+/**
+ * A role's view of the client sessions that write to this node's engine. Implementations are thread-safe and do not
+ * block, except where noted.
+ */
 public interface Clients {
     /**
-     * What sessions are at.
+     * The current activity of the sessions.
      *
-     * @param executing commands that the engine executes for them
-     * @param inTransaction other sessions with an open transaction
+     * @param executing the number of client commands that the engine is executing
+     * @param inTransaction the number of other sessions with an open transaction
      */
     record Work(int executing, int inTransaction) {}
 
-    /** How many sessions have committed through this node since the last time this was asked. */
+    /** Returns the number of sessions that have committed through this node since the previous call. */
     int writers();
 
     /**
-     * How many statements this node's engine was executing for them when it ended, since the last time this was asked.
+     * Returns the number of client statements that were running when this node's engine terminated, counted since the
+     * previous call.
      */
     int lostStatements();
 
     /**
-     * What they are at now. Commands that begin after this call was made know the role of that time; so none slips in
-     * between if the role was published before.
+     * Returns the current activity. Commands that begin after this call see the role that was current at the time of
+     * the call. If a new role is published first, each command is therefore either counted or subject to the new role.
      */
     CompletionStage<Work> work();
 
-    /** They are about to write to {@code engine}, which comes to lead. This call alone may block, for one query. */
+    /**
+     * Called before sessions start writing to {@code engine}, which is about to become the leader. This is the only
+     * method that may block, for the duration of one query.
+     */
     default void beforeWrites(EngineProcess engine) {}
 }

@@ -1,20 +1,20 @@
 package io.shareddb.engine.role;
 
-/** What a node is doing. */
+/** The current activity of a node. */
 public enum NodeState {
-    /** Recovering, forming or joining. */
+    /** The node is recovering, bootstrapping a cluster or joining one. */
     STARTING,
-    /** Applies what the leader writes. */
+    /** The node applies the leader's transactions. */
     FOLLOWING,
-    /** Follows, but its applier makes no progress. The node is not ready, and does not become the leader. */
+    /** The node is a follower whose applier makes no progress. It is not ready and cannot become the leader. */
     STALLED,
-    /** Takes writes. */
+    /** The node is the leader and accepts writes. */
     LEADING,
-    /** Its engine's content is being replaced. */
+    /** The data of the node's engine is being replaced. */
     RESEEDING,
-    /** Hands over before it stops. */
+    /** The node is handing over its work before it stops. */
     DRAINING,
     STOPPED,
-    /** Needs help; the reason says which. */
+    /** The node needs intervention. {@link RoleView#reason} explains why. */
     FAILED
 }

@@ -7,14 +7,14 @@ import java.util.Optional;
 /**
  * This node's role at one instant. Immutable.
  *
- * @param state what the node is doing
- * @param reason for people: why it is FAILED or RESEEDING, else empty
- * @param epoch the epoch that it leads in or follows; 0 when none
- * @param leader who leads as far as this node knows
- * @param writable this node's engine takes writes now and the epoch is open
- * @param readable this node's engine answers reads
- * @param switching leadership comes to this node or leaves it in order: commands for the leader do not begin, and wait
- *     here
+ * @param state the node's current activity
+ * @param reason a human-readable explanation of the state FAILED or RESEEDING; otherwise empty
+ * @param epoch the epoch in which the node leads or follows; 0 if there is none
+ * @param leader the leader as known to this node
+ * @param writable whether this node's engine accepts writes and the epoch is open
+ * @param readable whether this node's engine serves reads
+ * @param switching whether an orderly leadership transfer to or from this node is in progress; new commands for the
+ *     leader wait on this node in the meantime
  */
 public record RoleView(
         NodeState state,
@@ -25,12 +25,14 @@ public record RoleView(
         boolean readable,
         boolean switching) {
     /**
-     * The epoch that decides on what older ones left behind: what they reported and the history lacks after this call
-     * will never be in it. That is the last one that opened; but while the node that opened it may still add what its
-     * engine holds from before, none does.
+     * Returns the epoch that settles the outcome of transactions from older epochs. If an older epoch reported a
+     * transaction and the history does not contain it after this call, the history will never contain it.
      *
-     * @param own this node
-     * @return 0 if none does
+     * <p>This is normally the most recently opened epoch. However, no epoch settles outcomes while the node that opened
+     * it may still append earlier transactions from its engine.
+     *
+     * @param own the id of this node
+     * @return the epoch, or 0 if there is none
      */
     public long decidingEpoch(NodeId own, TransactionArchive archive) {
         long opened = archive.committed().epoch();

@@ -1,4 +1,4 @@
-/** A node's role and its client sessions: the types that the cluster and a proxy exchange. */
+/** The types that the cluster and the proxy exchange to describe a node's role and its client sessions. */
 @NullMarked
 package io.shareddb.engine.role;
 

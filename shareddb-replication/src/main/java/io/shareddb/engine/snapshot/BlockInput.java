@@ -10,7 +10,10 @@ import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
-/** Reads what {@link BlockOutput} wrote, one block at a time. One thread; the stream stays the caller's. */
+/**
+ * Reads the output of {@link BlockOutput}, one block at a time. Not thread-safe. The caller retains ownership of the
+ * stream.
+ */
 final class BlockInput {
     private static final int MAX_BLOCK_BYTES = 1 << 30;
 
@@ -18,9 +21,9 @@ final class BlockInput {
     private long plainBytes;
 
     /**
-     * Reads the first bytes.
+     * Reads and validates the magic bytes and the version.
      *
-     * @param what for messages: what this is to be
+     * @param what the name of the expected format, for error messages
      */
     BlockInput(InputStream in, String magic, int version, String what) throws IOException {
         this.in = new DataInputStream(in);
@@ -38,7 +41,11 @@ final class BlockInput {
         }
     }
 
-    /** The next block; fails with {@link SnapshotFormatException} where there is none. */
+    /**
+     * Reads the next block.
+     *
+     * @throws SnapshotFormatException if the block is missing or damaged
+     */
     byte[] read() throws IOException {
         try {
             int compressedLength = in.readInt();
@@ -51,7 +58,8 @@ final class BlockInput {
                 throw new SnapshotFormatException("block of " + compressedLength + " and " + plainLength
                         + " bytes (expected: up to " + MAX_BLOCK_BYTES + ")");
             }
-            byte[] compressed = in.readNBytes(compressedLength); // grows as bytes come: a liar costs nothing
+            // The buffer grows as bytes arrive, so a false length wastes no memory.
+            byte[] compressed = in.readNBytes(compressedLength);
             if (compressed.length < compressedLength) {
                 throw new EOFException();
             }
@@ -67,7 +75,7 @@ final class BlockInput {
         }
     }
 
-    /** Bytes of all blocks so far, uncompressed. */
+    /** Returns the total uncompressed size of the blocks read so far. */
     long plainBytes() {
         return plainBytes;
     }

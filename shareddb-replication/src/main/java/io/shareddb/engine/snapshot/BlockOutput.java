@@ -9,19 +9,23 @@ import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 
 /**
- * Writes blocks of bytes, compressed and with checksums. Thread-safe: each thread's blocks stay in their order, and
- * compression is done in parallel. The stream stays the caller's.
+ * Writes compressed, checksummed blocks of bytes. Thread-safe: each thread's blocks keep their order, and threads
+ * compress in parallel. The caller retains ownership of the stream.
+ *
  * <pre>
  * magic, 8 bytes | u16 version | block …
- * block: u32 length of the bytes that follow | u32 length of the plain bytes | u32 CRC-32 of the bytes that follow
- *        | the bytes, compressed with deflate (zlib) unless both lengths are the same
+ * block: u32 body length | u32 uncompressed length | u32 CRC-32 of the body
+ *        | body, compressed with deflate (zlib) unless both lengths are equal
  * </pre>
  */
 final class BlockOutput {
-    /** What is tried, to spare the work on photographs and the like. */
+    /**
+     * The size of the prefix that is compressed as a trial, to avoid wasting time on incompressible data such as
+     * photos.
+     */
     private static final int SAMPLE = 4096;
 
-    private final DataOutputStream out; // guarded by this
+    private final DataOutputStream out; // Guarded by this.
     private final AtomicLong plainBytes = new AtomicLong();
 
     BlockOutput(OutputStream out, String magic, int version) throws IOException {
@@ -52,7 +56,9 @@ final class BlockOutput {
         plainBytes.addAndGet(plain.length);
     }
 
-    /** How many bytes it made; 0 if it does not become shorter. */
+    /**
+     * Compresses the first {@code length} bytes and returns the compressed size, or 0 if compression saves no space.
+     */
     private static int deflate(byte[] plain, int length, byte[] into) {
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         try {
@@ -65,7 +71,7 @@ final class BlockOutput {
         }
     }
 
-    /** Bytes of all blocks before compression. */
+    /** Returns the total size of all blocks before compression. */
     long plainBytes() {
         return plainBytes.get();
     }

@@ -1,9 +1,12 @@
 package io.shareddb.engine.snapshot;
 
-/** What a copy of an engine consists of. */
+/** The format of a snapshot of an engine. */
 public enum CopyForm {
-    /** SQL and rows: fits every engine of the same family and series. */
+    /** SQL statements and rows, which any engine of the same flavor and series can load. */
     ROWS,
-    /** The engine's files: much quicker; fits engines of the same version whose folder the operator owns. */
+    /**
+     * The engine's files. This format is much faster, but requires an engine of the same version whose data directory
+     * the operator owns.
+     */
     FILES
 }

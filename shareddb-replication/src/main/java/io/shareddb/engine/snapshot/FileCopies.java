@@ -6,29 +6,30 @@ import java.io.InputStream;
 import java.util.function.Consumer;
 
 /**
- * Copies of an engine as its files, where the operator owns them. Thread-safe; one copy at a time in each direction.
+ * Creates and installs file snapshots of an engine whose files the operator owns. Thread-safe; supports one snapshot at
+ * a time in each direction.
  */
 public interface FileCopies {
     /**
-     * Gives a copy of this engine, which must follow: it applies nothing while its files are copied on its own disk,
-     * and everything again while that copy is sent. The position that is told may be less than what the copy holds.
+     * Returns a source of snapshots of this engine, which must be a follower. The engine stops applying transactions
+     * while its files are copied on the local disk, and resumes while the snapshot is sent. The reported position may
+     * be earlier than the snapshot's actual position.
      *
      * @see CopyForm#FILES
      */
     SnapshotSource source();
 
     /**
-     * Receives a copy and keeps it beside the engine, whose data stay as they are; blocks. The engine may run or not.
+     * Receives a snapshot and stores it next to the engine's data, which remains unchanged. Blocks until done. The
+     * engine may be running or stopped.
      *
-     * @param in what {@link #source} wrote; not closed
-     * @return what the copy holds at least
-     * @throws io.shareddb.engine.EngineException if it does not fit here, and no other donor's would
+     * @param in the output of {@link #source}; not closed by this method
+     * @return a lower bound of the snapshot's position
+     * @throws io.shareddb.engine.EngineException if the snapshot cannot be used on this node and another donor's could
+     *     not be used either
      */
     EnginePosition receive(InputStream in, Consumer<SnapshotProgress> progress) throws IOException;
 
-    /**
-     * Makes what was received last the engine's data, instead of those that are there, whole or not at all; the engine
-     * does not run.
-     */
+    /** Atomically replaces the engine's data with the most recently received snapshot. The engine must be stopped. */
     void install();
 }

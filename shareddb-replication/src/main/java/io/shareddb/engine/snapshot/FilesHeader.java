@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a copy of files says of itself.
+ * The header of a file snapshot.
  *
- * @param family of the engine: {@code mariadb} or {@code mysql}
- * @param engineVersion of the engine that was copied
- * @param position that the copy holds at least, as its family writes it
- * @param folders relative names of all folders, outer ones first, with {@code /} between their parts
- * @param files all files
+ * @param family the engine's flavor: {@code mariadb} or {@code mysql}
+ * @param engineVersion the version of the source engine
+ * @param position a lower bound of the snapshot's position, in the text format of the flavor
+ * @param folders the relative paths of all directories, parents first, with {@code /} as the separator
+ * @param files all files in the snapshot
  */
 public record FilesHeader(
         String family, String engineVersion, String position, List<String> folders, List<Entry> files) {
@@ -24,10 +24,10 @@ public record FilesHeader(
     }
 
     /**
-     * One file.
+     * One file in the snapshot.
      *
-     * @param name relative, with {@code /} between its parts
-     * @param bytes its length
+     * @param name the relative path, with {@code /} as the separator
+     * @param bytes the length of the file
      */
     public record Entry(String name, long bytes) {
         public Entry {
@@ -37,16 +37,19 @@ public record FilesHeader(
         }
     }
 
-    /** Length of all files. */
+    /** Returns the total length of all files. */
     public long bytes() {
         return files.stream().mapToLong(Entry::bytes).sum();
     }
 
-    /** Strings are {@code u16 length | modified UTF-8}, lists {@code u32 count | items}; integers are big endian. */
+    /**
+     * Writes the header. Strings are {@code u16 length | modified UTF-8}, lists are {@code u32 count | items}, and
+     * integers are big endian.
+     */
     void write(DataOutputStream out) throws IOException {
         out.writeUTF(family);
         out.writeUTF(engineVersion);
-        byte[] place = position.getBytes(StandardCharsets.UTF_8); // a MySQL GTID set may be long
+        byte[] place = position.getBytes(StandardCharsets.UTF_8); // A MySQL GTID set may be too long for writeUTF.
         out.writeInt(place.length);
         out.write(place);
         out.writeInt(folders.size());

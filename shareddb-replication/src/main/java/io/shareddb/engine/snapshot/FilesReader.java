@@ -11,7 +11,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.function.DoubleConsumer;
 
-/** Reads what {@link FilesWriter} wrote. One thread; the stream stays the caller's. */
+/**
+ * Reads a file snapshot that {@link FilesWriter} has written. Not thread-safe. The caller retains ownership of the
+ * stream.
+ */
 public final class FilesReader {
     private final BlockInput in;
 
@@ -20,9 +23,9 @@ public final class FilesReader {
     }
 
     /**
-     * Waits until the files are coming.
+     * Blocks until the source sends the header, and returns it.
      *
-     * @param waiting told in percent how far the source is with gathering them
+     * @param waiting receives the source's progress in collecting the files, in percent
      */
     public FilesHeader header(DoubleConsumer waiting) throws IOException {
         while (true) {
@@ -43,10 +46,10 @@ public final class FilesReader {
     }
 
     /**
-     * Makes the files; they are whole when this returns, but not synced.
+     * Creates the files. They are complete when this method returns, but have not been synced to disk.
      *
-     * @param folder is there and empty
-     * @param progress told how many bytes of the files are there
+     * @param folder an existing, empty directory
+     * @param progress receives the number of file bytes written so far
      */
     public void files(Path folder, FilesHeader header, FilesWriter.Progress progress) throws IOException {
         for (String name : header.folders()) {
@@ -84,7 +87,10 @@ public final class FilesReader {
         }
     }
 
-    /** Looks at the next number and takes it only if it is the one. */
+    /**
+     * Returns whether the next integer in {@code block} equals the index {@code file}, and consumes it only in that
+     * case.
+     */
     private static boolean isOf(DataInputStream block, int file) throws IOException {
         block.mark(Integer.BYTES);
         if (block.readInt() == file) {
@@ -98,7 +104,7 @@ public final class FilesReader {
         return new DataInputStream(new ByteArrayInputStream(in.read()));
     }
 
-    /** Nobody writes outside of {@code folder}. */
+    /** Resolves {@code name} in {@code folder}, and rejects any name that would escape that directory. */
     private static Path inside(Path folder, String name) throws IOException {
         try {
             Path path = folder.resolve(name).normalize();

@@ -12,14 +12,17 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
 /**
- * Writes a copy of an engine as its files. One thread; the stream stays the caller's.
+ * Writes a snapshot that consists of an engine's files. Not thread-safe. The caller retains ownership of the stream.
+ *
  * <pre>
  * "SHDBFILE" | u16 version = 1 | blocks of {@link BlockOutput}:
- * u8 1 | f64 percent                    any number of times: the files are being gathered
+ * u8 1 | f64 percent                    any number of times, while the source collects the files
  * u8 2 | {@link FilesHeader}            once
- * u8 3 | u32 file | u64 offset | bytes  a piece of a file, counted from 0 in the header's list; what no piece holds is zeros
- * u8 4 | u64 bytes                      last: the length of all files; without it the copy is not whole
+ * u8 3 | u32 file | u64 offset | bytes  a chunk of a file, identified by its 0-based index in the header
+ * u8 4 | u64 bytes                      last: the total length of all files
  * </pre>
+ *
+ * <p>File ranges that no chunk covers contain zeros. A snapshot without the last block is incomplete.
  */
 public final class FilesWriter {
     static final String MAGIC = "SHDBFILE";
@@ -29,7 +32,7 @@ public final class FilesWriter {
     static final int PIECE = 3;
     static final int END = 4;
 
-    /** Large enough to compress well, small enough to hold some of them. */
+    /** The chunk size, which is large enough to compress well and small enough to keep several chunks in memory. */
     private static final int PIECE_BYTES = 1 << 20;
 
     private static final int PIECE_HEAD = 13;
@@ -41,7 +44,11 @@ public final class FilesWriter {
         this.out.flush();
     }
 
-    /** Lets the receiver know that a copy is coming. */
+    /**
+     * Notifies the receiver that the snapshot is still being prepared.
+     *
+     * @param percent the progress in collecting the files
+     */
     public void waiting(double percent) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream block = new DataOutputStream(bytes);
@@ -51,13 +58,16 @@ public final class FilesWriter {
         out.flush();
     }
 
-    /** Told how many bytes of the files were sent. */
+    /** Receives the number of file bytes transferred so far. */
     @FunctionalInterface
     public interface Progress {
         void at(long bytes) throws IOException;
     }
 
-    /** Writes all that {@code header} lists, from {@code folder}, where nothing changes meanwhile, and the end. */
+    /**
+     * Writes the header, all files that it lists, and the end block. The files in {@code folder} must not change during
+     * this call.
+     */
     public void files(Path folder, FilesHeader header, Progress progress) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream block = new DataOutputStream(bytes);

@@ -3,9 +3,9 @@ package io.shareddb.engine.snapshot;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Reckons how far a copy is from the tables' estimated sizes and the rows that were copied. Thread-safe. */
+/** Estimates the progress of a snapshot from the estimated table sizes and the number of rows copied. Thread-safe. */
 public final class ProgressMeter {
-    /** What an estimate says of a table that is not done. */
+    /** The highest fraction that is reported for an unfinished table. */
     private static final double ALMOST = 0.99;
 
     private static final class Open {
@@ -22,12 +22,12 @@ public final class ProgressMeter {
         }
     }
 
-    private final Map<Integer, Open> open = new HashMap<>(); // guarded by this
-    private long bytesEstimated; // guarded by this
-    private double bytesDone; // guarded by this
-    private long rows; // guarded by this
+    private final Map<Integer, Open> open = new HashMap<>(); // Guarded by this.
+    private long bytesEstimated; // Guarded by this.
+    private double bytesDone; // Guarded by this.
+    private long rows; // Guarded by this.
 
-    /** A copy begins, perhaps again. */
+    /** Resets the meter when a snapshot starts or restarts. */
     public synchronized void begin(long allBytesEstimated) {
         open.clear();
         bytesEstimated = allBytesEstimated;
@@ -35,12 +35,12 @@ public final class ProgressMeter {
         rows = 0;
     }
 
-    /** The rows of a table begin. */
+    /** Records that the rows of a table are about to be copied. */
     public synchronized void table(int id, TableSize size) {
         open.put(id, new Open(size));
     }
 
-    /** Some of its rows were copied. */
+    /** Records that {@code count} more rows of a table were copied. */
     public synchronized void rows(int id, long count) {
         rows += count;
         Open table = open.get(id);
@@ -49,7 +49,7 @@ public final class ProgressMeter {
         }
     }
 
-    /** All of its rows were copied. */
+    /** Records that all rows of a table were copied. */
     public synchronized void tableEnd(int id) {
         Open table = open.remove(id);
         if (table != null) {
@@ -57,12 +57,12 @@ public final class ProgressMeter {
         }
     }
 
-    /** Rows so far. */
+    /** Returns the number of rows copied so far. */
     public synchronized long rows() {
         return rows;
     }
 
-    /** 0 to 100. */
+    /** Returns the estimated progress, from 0 to 100. */
     public synchronized double percent() {
         double done = bytesDone;
         for (Open table : open.values()) {

@@ -2,7 +2,7 @@ package io.shareddb.engine.snapshot;
 
 import java.io.IOException;
 
-/** A snapshot is cut off, damaged, or of a kind that we do not know. */
+/** Thrown if a snapshot is truncated, damaged or in an unknown format. */
 public final class SnapshotFormatException extends IOException {
     public SnapshotFormatException(String message) {
         super(message);

@@ -9,14 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One piece of a snapshot. Strings are {@code u32 length | UTF-8}, lists {@code u32 count | items}; integers are big
- * endian.
+ * One frame of a snapshot. Strings are {@code u32 length | UTF-8}, lists are {@code u32 count | items}, and integers
+ * are big endian.
+ *
  * @see SnapshotWriter
  */
 public sealed interface SnapshotFrame {
     <R> R accept(Visitor<R> visitor) throws IOException;
 
-    /** Called with each frame as it comes. */
+    /** Handles each frame according to its type. */
     interface Visitor<R> {
         R header(Header header) throws IOException;
 
@@ -34,12 +35,12 @@ public sealed interface SnapshotFrame {
     }
 
     /**
-     * First in a snapshot.
+     * The first frame of a snapshot.
      *
-     * @param family {@code mariadb} or {@code mysql}
-     * @param engineVersion of the engine that was copied
-     * @param position exact position of the copy, as its family writes it
-     * @param bytesEstimated of all tables, as the engine estimates
+     * @param family the engine's flavor: {@code mariadb} or {@code mysql}
+     * @param engineVersion the version of the source engine
+     * @param position the exact position of the snapshot, in the text format of the flavor
+     * @param bytesEstimated the engine's estimate of the total size of all tables
      */
     record Header(String family, String engineVersion, String position, long bytesEstimated) implements SnapshotFrame {
         @Override
@@ -48,7 +49,9 @@ public sealed interface SnapshotFrame {
         }
     }
 
-    /** Everything so far is void: the schema changed under the copy. A new header follows. */
+    /**
+     * Invalidates all earlier frames, because the schema changed while the snapshot was taken. A new header follows.
+     */
     record Restart(String reason) implements SnapshotFrame {
         @Override
         public <R> R accept(Visitor<R> visitor) throws IOException {
@@ -57,20 +60,20 @@ public sealed interface SnapshotFrame {
     }
 
     /**
-     * SQL to execute.
+     * An SQL statement to execute.
      *
-     * @param kind {@code VIEW}s may refer to later ones, {@code GRANT}s to views that come later, and views need their
-     *     definers' grants
-     * @param name what it makes, for messages
-     * @param database default database, or empty
-     * @param sqlMode of the session
-     * @param charset {@code character_set_client} that the engine is to remember, or empty
-     * @param collation {@code collation_connection} that the engine is to remember, or empty
+     * @param kind the kind of object. A {@code VIEW} may refer to later views, a {@code GRANT} may refer to later
+     *     views, and a view needs the grants of its definer.
+     * @param name the name of the created object, for messages
+     * @param database the default database, or empty
+     * @param sqlMode the SQL mode of the session
+     * @param charset the {@code character_set_client} for the engine to store with the object, or empty
+     * @param collation the {@code collation_connection} for the engine to store with the object, or empty
      */
     record Statement(
             Kind kind, String name, String database, String sqlMode, String charset, String collation, String sql)
             implements SnapshotFrame {
-        /** What the statement makes; written by name. */
+        /** The kind of object that a statement creates. The constants are serialized by name. */
         public enum Kind {
             DATABASE,
             SEQUENCE,
@@ -88,12 +91,13 @@ public sealed interface SnapshotFrame {
     }
 
     /**
-     * A table whose rows follow, among those of others, up to its {@link TableEnd}.
+     * The start of a table. Its rows follow up to its {@link TableEnd}, interleaved with the rows of other tables.
      *
-     * @param id of the table in this snapshot, in the frames of its rows
-     * @param size of its rows
-     * @param columns names of the columns that have values, quoted
-     * @param loads what is made of each value: nothing, or an expression with {@code ?} for it
+     * @param id identifies the table in the row frames of this snapshot
+     * @param size the estimated size of the table
+     * @param columns the quoted names of the columns that have values
+     * @param loads the conversion for each column's values: empty for none, or an expression with {@code ?} in place of
+     *     the value
      */
     record Table(int id, String database, String name, TableSize size, List<String> columns, List<String> loads)
             implements SnapshotFrame {
@@ -112,11 +116,11 @@ public sealed interface SnapshotFrame {
     }
 
     /**
-     * The next piece of a table's rows; a value may begin in one and end in another.
+     * The next chunk of a table's rows. A value may span several chunks.
      *
-     * @param table its id
-     * @param count how many rows end in this piece
-     * @param values for each row and column {@code u32 length + 1 | bytes}; length 0 for NULL
+     * @param table the table's id
+     * @param count the number of rows that end in this chunk
+     * @param values {@code u32 length + 1 | bytes} for each row and column; a length field of 0 means NULL
      */
     record Rows(int table, int count, ByteBuffer values) implements SnapshotFrame {
         @Override
@@ -126,10 +130,10 @@ public sealed interface SnapshotFrame {
     }
 
     /**
-     * All rows of a table were written.
+     * The end of a table's rows.
      *
-     * @param table its id
-     * @param rows how many
+     * @param table the table's id
+     * @param rows the total number of rows in the table
      */
     record TableEnd(int table, long rows) implements SnapshotFrame {
         @Override
@@ -138,7 +142,7 @@ public sealed interface SnapshotFrame {
         }
     }
 
-    /** Last in a snapshot; without it the copy is not whole. */
+    /** The last frame of a snapshot. A snapshot without this frame is incomplete. */
     record End(long rows) implements SnapshotFrame {
         @Override
         public <R> R accept(Visitor<R> visitor) throws IOException {
@@ -146,7 +150,7 @@ public sealed interface SnapshotFrame {
         }
     }
 
-    /** Writes {@code u8 type} and the fields in order. */
+    /** Writes {@code u8 type}, followed by the fields in order. */
     static void write(SnapshotFrame frame, DataOutputStream out) throws IOException {
         if (frame instanceof Header header) {
             out.writeByte(1);
@@ -193,7 +197,7 @@ public sealed interface SnapshotFrame {
         }
     }
 
-    /** Reads what {@link #write} wrote. */
+    /** Reads a frame in the format of {@link #write}. */
     static SnapshotFrame read(DataInputStream in) throws IOException {
         int type = in.readUnsignedByte();
         return switch (type) {

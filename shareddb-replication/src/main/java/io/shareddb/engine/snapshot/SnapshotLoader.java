@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.Consumer;
 
-/** Replaces the full content of an engine. */
+/** Replaces all data of an engine with a snapshot. */
 public interface SnapshotLoader {
     /**
-     * Drops what is there and loads the copy; blocks. The engine does not follow and holds no binlog of its own
-     * afterwards.
+     * Drops the existing data and loads the snapshot, blocking until done. Afterwards, the engine is not replicating
+     * and has no binlog of its own. If this method fails partway, the engine must be loaded again.
      *
-     * @param in what {@link SnapshotSource#writeTo} wrote; not closed
-     * @return the position of the copy; an engine that failed half-way must be loaded again
+     * @param in the output of {@link SnapshotSource#writeTo}; not closed by this method
+     * @return the position of the snapshot
      */
     EnginePosition load(InputStream in, Consumer<SnapshotProgress> progress) throws IOException;
 }

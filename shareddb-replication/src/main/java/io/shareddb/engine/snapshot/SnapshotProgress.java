@@ -1,12 +1,12 @@
 package io.shareddb.engine.snapshot;
 
 /**
- * How far a copy is.
+ * The progress of a snapshot.
  *
- * @param phase what is being copied, for people
- * @param percent of the tables' bytes, 0 to 100, as the engine that gives the copy estimates; it does not fall, but to
- *     0 when a copy begins again
- * @param rows so far
- * @param bytes uncompressed, so far
+ * @param phase a human-readable description of the current step
+ * @param percent the share of the table bytes copied, from 0 to 100, as estimated by the source engine; never
+ *     decreases, except to 0 when the snapshot restarts
+ * @param rows the number of rows copied so far
+ * @param bytes the number of uncompressed bytes copied so far
  */
 public record SnapshotProgress(String phase, double percent, long rows, long bytes) {}

@@ -6,7 +6,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Reads what {@link SnapshotWriter} wrote, one frame at a time. One thread; the stream stays the caller's. */
+/**
+ * Reads the output of {@link SnapshotWriter}, one frame at a time. Not thread-safe. The caller retains ownership of the
+ * stream.
+ */
 public final class SnapshotReader {
     private final BlockInput in;
 
@@ -14,7 +17,9 @@ public final class SnapshotReader {
         this.in = new BlockInput(in, SnapshotWriter.MAGIC, SnapshotWriter.VERSION, "snapshot");
     }
 
-    /** The next frame; there is always one until {@link SnapshotFrame.End}. */
+    /**
+     * Reads the next frame. A valid snapshot always has another frame until {@link SnapshotFrame.End} has been read.
+     */
     public SnapshotFrame read() throws IOException {
         byte[] plain = in.read();
         try {
@@ -24,7 +29,7 @@ public final class SnapshotReader {
         }
     }
 
-    /** Bytes of all frames so far, uncompressed. */
+    /** Returns the total uncompressed size of the frames read so far. */
     public long plainBytes() {
         return in.plainBytes();
     }

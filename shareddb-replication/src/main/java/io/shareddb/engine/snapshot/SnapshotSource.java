@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.function.Consumer;
 
-/** Copies the full content of an engine, consistent at one position, while the engine goes on. */
+/** Takes a snapshot of all data of a running engine, consistent at one position. */
 public interface SnapshotSource {
     /**
-     * Writes everything; blocks; writers are not blocked.
+     * Writes a complete snapshot. Blocks the calling thread, but does not block writes to the engine.
      *
-     * @param out not closed
-     * @param progress called now and then
-     * @return the exact position of the copy, which is also in its header
+     * @param out the destination; not closed by this method
+     * @param progress called periodically
+     * @return the exact position of the snapshot, which its header also contains
      */
     EnginePosition writeTo(OutputStream out, Consumer<SnapshotProgress> progress) throws IOException;
 }

@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * Writes a snapshot as SQL and rows. Thread-safe: each thread's frames stay in their order, and compression is done in
- * parallel. The stream stays the caller's.
- * <pre>"SHDBSNAP" | u16 version = 2 | frames as {@link SnapshotFrame} says, each in a block of
- * {@link BlockOutput}</pre>
+ * Writes a snapshot that consists of SQL statements and rows. Thread-safe: each thread's frames keep their order, and
+ * threads compress in parallel. The caller retains ownership of the stream.
+ *
+ * <pre>
+ * "SHDBSNAP" | u16 version = 2 | one block of {@link BlockOutput} for each {@link SnapshotFrame}
+ * </pre>
  */
 public final class SnapshotWriter {
     static final String MAGIC = "SHDBSNAP";
@@ -27,7 +29,7 @@ public final class SnapshotWriter {
         out.write(plain.toByteArray());
     }
 
-    /** Bytes of all frames before compression. */
+    /** Returns the total size of all frames before compression. */
     public long plainBytes() {
         return out.plainBytes();
     }

@@ -1,12 +1,12 @@
 package io.shareddb.engine.snapshot;
 
 /**
- * How large a table is, as its engine estimates.
+ * The engine's estimate of the size of a table.
  *
- * @param rows number of rows
- * @param bytes of the rows, without secondary indexes
+ * @param rows the number of rows
+ * @param bytes the size of the rows, excluding secondary indexes
  */
 public record TableSize(long rows, long bytes) {
-    /** Nothing is known. */
+    /** The size of a table for which no estimate is available. */
     public static final TableSize UNKNOWN = new TableSize(0, 0);
 }

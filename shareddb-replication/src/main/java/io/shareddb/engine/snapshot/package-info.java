@@ -1,4 +1,4 @@
-/** The full state of an engine at an exact position: take, ship, load. */
+/** Takes, transfers and loads snapshots, which contain the full state of an engine at an exact position. */
 @NullMarked
 package io.shareddb.engine.snapshot;
 

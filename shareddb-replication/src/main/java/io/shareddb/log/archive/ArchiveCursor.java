@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the log with a {@link History} of its own. One thread. */
+/** Reads transactions from the log, and numbers them with its own {@link History}. Not thread-safe. */
 final class ArchiveCursor implements TransactionCursor {
     private final LogArchive archive;
     private final ReplicatedLog log;
@@ -22,7 +22,11 @@ final class ArchiveCursor implements TransactionCursor {
     private final Queue<LoggedTransaction> ready = new ArrayDeque<>();
     private @Nullable EpochHeader known;
 
-    /** @param history placed before {@code fromSeq} */
+    /**
+     * Creates a cursor that starts at the transaction {@code fromSeq}.
+     *
+     * @param history a sequencer that is positioned before {@code fromSeq}
+     */
     ArchiveCursor(LogArchive archive, ReplicatedLog log, History history, long fromSeq) {
         this.archive = archive;
         this.log = log;
@@ -58,7 +62,10 @@ final class ArchiveCursor implements TransactionCursor {
         return new ArchivedTransaction(log, first);
     }
 
-    /** The log may hand out an entry here a moment before it hands it to the archive. */
+    /**
+     * Waits until the archive has processed the transaction {@code seq}, and returns false on timeout. The log may
+     * deliver an entry to this cursor slightly before it delivers the entry to the archive.
+     */
     private boolean reached(long seq, Duration timeout) throws InterruptedException {
         CompletableFuture<Void> future = archive.whenSeq(seq).toCompletableFuture();
         try {

@@ -4,9 +4,9 @@ import io.shareddb.log.Position;
 import java.nio.ByteBuffer;
 
 /**
- * The state of the history at a place in the log, for a log that is to begin there.
+ * A snapshot of the state of the transaction history, for a log that is to start at the given position.
  *
- * @param position the last entry that is in it
- * @param payload what {@link LogArchive#onMarker} reads
+ * @param position the last log entry that the state includes
+ * @param payload the serialized state, which {@link LogArchive#onMarker} reads
  */
 public record ArchiveMarker(Position position, ByteBuffer payload) {}

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Queue;
 
-/** A transaction; one of several fragments is read from the log again, fragment by fragment. Immutable. */
+/**
+ * A committed transaction in the archive. If the transaction has several fragments, they are read from the log on
+ * demand. Immutable.
+ */
 final class ArchivedTransaction implements TransactionRecord {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
@@ -56,7 +59,7 @@ final class ArchivedTransaction implements TransactionRecord {
         return whole != null ? List.of(whole.events()).iterator() : new Pieces();
     }
 
-    /** Holds the fragments of one log entry at a time. */
+    /** Iterates over the fragments, and holds only those of one log entry in memory at a time. */
     private final class Pieces implements Iterator<ByteBuffer> {
         private final Queue<Fragment> pieces = new ArrayDeque<>();
         private int nextEntry;
@@ -92,7 +95,10 @@ final class ArchivedTransaction implements TransactionRecord {
             }
         }
 
-        /** Where the transaction begins: the last time, should a broken connection have made it begin twice. */
+        /**
+         * Returns the index of the transaction's first fragment. The search runs backwards, because the engine resends
+         * a transaction from its start after a broken connection.
+         */
         private int start(List<Fragment> fragments) {
             for (int i = fragments.size() - 1; i >= 0; i--) {
                 if (fragments.get(i).first()

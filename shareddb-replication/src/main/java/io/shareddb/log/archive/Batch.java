@@ -8,23 +8,24 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Transactions, or pieces of one, that were captured while earlier ones were on their way to the disks.
+ * A group of transactions, or fragments of transactions, that were captured while earlier batches were being
+ * replicated.
  *
  * <pre>
- * int&lt;8&gt; epoch | int&lt;8&gt; opening | int&lt;8&gt; number | int&lt;4&gt; count of fragments, from 1
+ * int&lt;8&gt; epoch | int&lt;8&gt; generation | int&lt;8&gt; number | int&lt;4&gt; fragment count, at least 1
  * fragment: int&lt;1&gt; flags: 1 first, 2 last, 4 compressed | if first: text gtid, int&lt;8&gt; timestamp
- *           | if compressed: int&lt;4&gt; length of the events | bytes events, or what zstd makes of them
+ *           | if compressed: int&lt;4&gt; uncompressed length | bytes events, raw or zstd-compressed
  * </pre>
  *
- * @param epoch the epoch it was captured in
- * @param opening which opening of that epoch
- * @param number 1, 2, 3 within that opening; one that is out of order is dropped by every node
- * @param fragments in the order of the engine's binlog; only the last one may be unfinished
+ * @param epoch the epoch in which the batch was captured
+ * @param opening the generation of that epoch
+ * @param number the batch number within the generation, from 1; every node drops a batch that is out of order
+ * @param fragments the fragments in binlog order; only the last transaction may be incomplete
  */
 record Batch(long epoch, long opening, long number, List<Fragment> fragments) implements LogPayload {
     static final int MAX_TRANSACTIONS = 64;
 
-    /** Of fragments as they are stored; one alone may have more. */
+    /** The maximum stored size of a batch's fragments. A batch with a single fragment may exceed it. */
     static final int MAX_BYTES = 256 << 10;
 
     private static final int FIRST = 1;

@@ -4,21 +4,22 @@ import io.shareddb.log.archive.encoding.FieldReader;
 import io.shareddb.log.archive.encoding.FieldWriter;
 
 /**
- * The state of the history between two entries of the log: everything that is needed to go on reading there.
+ * The state of the transaction history between two log entries. A reader can resume from a checkpoint without the
+ * earlier entries.
  *
  * <pre>
- * int&lt;8&gt; next index | int&lt;8&gt; seq | int&lt;8&gt; epoch | int&lt;8&gt; opening | int&lt;8&gt; next batch
+ * int&lt;8&gt; next index | int&lt;8&gt; seq | int&lt;8&gt; epoch | int&lt;8&gt; generation | int&lt;8&gt; next batch
  * int&lt;8&gt; timestamp | text position | text last gtid
  * </pre>
  *
- * @param nextIndex the log entry that comes next
- * @param seq the last transaction before it; 0: none
- * @param epoch the open epoch; 0: none
- * @param opening which opening of it
+ * @param nextIndex the index of the next log entry
+ * @param seq the sequence number of the last transaction before that entry, or 0 if there is none
+ * @param epoch the open epoch, or 0 if there is none
+ * @param opening the generation of that epoch
  * @param nextBatch the number that the next batch must have
- * @param timestampMillis of transaction {@code seq}
- * @param position text of what an engine holds that has applied everything up to {@code seq}
- * @param lastGtid text of the GTID of transaction {@code seq}; empty: none
+ * @param timestampMillis the capture time of transaction {@code seq}
+ * @param position the position, as text, of an engine that has applied all transactions up to {@code seq}
+ * @param lastGtid the GTID of transaction {@code seq} as text, or an empty string if there is none
  */
 record Checkpoint(
         long nextIndex,
@@ -29,7 +30,7 @@ record Checkpoint(
         long timestampMillis,
         String position,
         String lastGtid) {
-    /** Before the first entry. */
+    /** The state before the first log entry. */
     static final Checkpoint START = new Checkpoint(1, 0, 0, 0, 1, 0, "", "");
 
     static Checkpoint read(FieldReader reader) {

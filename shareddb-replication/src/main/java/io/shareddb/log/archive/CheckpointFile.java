@@ -12,14 +12,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * One append-only file of index records. One thread.
+ * An append-only file of index records. Not thread-safe.
  *
  * <pre>
  * record: int&lt;4&gt; length of the body | int&lt;4&gt; CRC-32C of the body | body
  * body:   int&lt;1&gt; kind: 1 {@link EpochHeader}, 2 {@link Checkpoint} | its fields
  * </pre>
  *
- * A checkpoint stands behind the header of its epoch in the same file, so each file can be read alone.
+ * <p>The header of a checkpoint's epoch precedes the checkpoint in the same file, so each file can be read on its own.
  */
 final class CheckpointFile implements AutoCloseable {
     private static final int PREFIX_BYTES = 8;
@@ -32,7 +32,7 @@ final class CheckpointFile implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** What a file holds, in order. */
+    /** Receives the records of a file in order. */
     interface Visitor {
         void header(EpochHeader header);
 
@@ -40,9 +40,9 @@ final class CheckpointFile implements AutoCloseable {
     }
 
     /**
-     * Reads records up to the end or the first damaged one.
+     * Reads records until the end of the file or the first corrupt record.
      *
-     * @return how many bytes are good
+     * @return the length of the valid part of the file, in bytes
      */
     static long read(Path file, Visitor visitor) throws IOException {
         ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
@@ -78,7 +78,7 @@ final class CheckpointFile implements AutoCloseable {
         }
     }
 
-    /** Cuts the file after {@code goodBytes} and appends there; makes it if there is none. */
+    /** Opens or creates the file for appending, after truncating it to {@code goodBytes}. */
     static CheckpointFile append(Path file, long goodBytes) throws IOException {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         channel.truncate(goodBytes);
@@ -112,7 +112,9 @@ final class CheckpointFile implements AutoCloseable {
         return (int) checksum.getValue();
     }
 
-    /** Syncs a file to disk that may be written, or closed, at the same time. */
+    /**
+     * Syncs a file to disk. Uses a separate channel, because another thread may write or close the file concurrently.
+     */
     static void sync(Path file) throws IOException {
         try (FileChannel own = FileChannel.open(file, StandardOpenOption.WRITE)) {
             own.force(false);

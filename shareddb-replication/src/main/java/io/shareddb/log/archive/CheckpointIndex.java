@@ -18,11 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Places from which the history can be read: sparse, in order, in memory and in files. Thread-safe.
+ * A sparse, ordered index of checkpoints from which the transaction history can be read. The index is kept in memory
+ * and in files. Thread-safe.
  *
- * <p>Each record can be used alone, and all of them can be made again from the log, so any part of the files may be
- * lost: reading then begins further back. Nothing is synced to disk but on request, and a file that cannot be written
- * is a warning.
+ * <p>Each record is self-contained and can be rebuilt from the log, so any part of the files may be lost: a reader then
+ * starts at an earlier checkpoint. The files are synced only on request, and a write failure is only logged as a
+ * warning.
  */
 final class CheckpointIndex implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CheckpointIndex.class);
@@ -49,7 +50,7 @@ final class CheckpointIndex implements AutoCloseable {
         }
     }
 
-    /** Makes what is in a file durable. */
+    /** Syncs a file to disk. */
     interface Sync {
         void sync(Path file) throws IOException;
     }
@@ -59,7 +60,7 @@ final class CheckpointIndex implements AutoCloseable {
         this.sync = sync;
     }
 
-    /** Reads what is there and cuts a torn tail. */
+    /** Loads the index files in {@code directory}, and truncates any incomplete or corrupt tail. */
     static CheckpointIndex open(Path directory) {
         return open(directory, CheckpointFile::sync);
     }
@@ -128,9 +129,9 @@ final class CheckpointIndex implements AutoCloseable {
     }
 
     /**
-     * Adds a checkpoint unless there is one at its place or later.
+     * Adds a checkpoint, unless the index already has one at the same or a later log index.
      *
-     * @param header of its epoch; null only if that is 0
+     * @param header the header of the checkpoint's epoch; null only if the epoch is 0
      */
     synchronized void add(Checkpoint checkpoint, @Nullable EpochHeader header) {
         if (header != null) {
@@ -168,9 +169,10 @@ final class CheckpointIndex implements AutoCloseable {
     }
 
     /**
-     * The last checkpoint of which {@code before} is true.
+     * Returns the last checkpoint that matches {@code before}, or empty if none matches or the log no longer has its
+     * entry.
      *
-     * @param before true up to some place, false after it
+     * @param before a predicate that is true up to some checkpoint and false for all later ones
      * @param firstIndex the first entry that the log still has
      */
     synchronized Optional<Checkpoint> last(Predicate<Checkpoint> before, long firstIndex) {
@@ -188,7 +190,7 @@ final class CheckpointIndex implements AutoCloseable {
         return found.nextIndex() >= firstIndex && before.test(found) ? Optional.of(found) : Optional.empty();
     }
 
-    /** The first place from which can be read. */
+    /** Returns the first checkpoint from which a log that starts at {@code firstIndex} can be read. */
     synchronized Optional<Checkpoint> first(long firstIndex) {
         if (firstIndex <= Checkpoint.START.nextIndex()) {
             return Optional.of(Checkpoint.START);
@@ -198,24 +200,24 @@ final class CheckpointIndex implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Keeps a header that was met in the log. */
+    /** Caches an epoch header that was read from the log. */
     synchronized void learn(EpochHeader header) {
         headers.putIfAbsent(Opening.of(header), header);
     }
 
-    /** The header of the checkpoint's epoch, null if that is 0. */
+    /** Returns the header of the checkpoint's epoch, or null if the epoch is 0. */
     synchronized @Nullable EpochHeader header(Checkpoint checkpoint) {
         return headers.get(Opening.of(checkpoint));
     }
 
-    /** The header of the last opening of {@code epoch}. */
+    /** Returns the header of the latest generation of {@code epoch}. */
     synchronized Optional<EpochHeader> header(long epoch) {
         return headers.values().stream()
                 .filter(header -> header.epoch() == epoch)
                 .reduce((one, other) -> one.opening() > other.opening() ? one : other);
     }
 
-    /** Forgets checkpoints before {@code firstIndex}, and deletes files that hold nothing else. */
+    /** Removes the checkpoints before {@code firstIndex}, and deletes the files that contain only such checkpoints. */
     synchronized void dropBelow(long firstIndex) {
         checkpoints.removeIf(checkpoint -> checkpoint.nextIndex() < firstIndex);
         try {
@@ -231,7 +233,10 @@ final class CheckpointIndex implements AutoCloseable {
         }
     }
 
-    /** Syncs to disk. Others may add meanwhile: the log's thread must not wait for the disk. */
+    /**
+     * Syncs the current file to disk. The lock is not held during the sync, so the log thread can add checkpoints
+     * without waiting for the disk.
+     */
     void force() {
         Path written;
         synchronized (this) {

@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface CommitObserver {
     /**
-     * Receives each transaction in log order, before the archive publishes the commit. Runs on the log's thread and
-     * must not block. An exception stops the archive. Transactions that a marker covers are not reported.
+     * Receives each transaction in log order, before the archive publishes the commit. Runs on the log thread and must
+     * not block. An exception stops the archive. Transactions that a snapshot covers are not reported.
      *
      * @param seq the transaction's sequence number
-     * @param events the whole transaction, which must not be modified; null if it has more than one {@link Fragment}
+     * @param events all events of the transaction, which must not be modified; null if it has more than one
+     *     {@link Fragment}
      */
     void committed(long seq, @Nullable ByteBuffer events);
 }

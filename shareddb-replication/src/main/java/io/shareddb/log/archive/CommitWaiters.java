@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who waits for which GTID, and the GTIDs that were committed last. Thread-safe; {@link #committed} and {@link #end} on
- * the log's thread only.
+ * Tracks the futures that wait for a GTID to commit, and the most recently committed GTIDs. Thread-safe, but only the
+ * log thread may call {@link #committed} and {@link #end}.
  */
 final class CommitWaiters {
     private static final int REMEMBERED = 1 << 16;
@@ -21,27 +21,30 @@ final class CommitWaiters {
     private final Queue<Gtid> order = new ArrayDeque<>();
     private volatile @Nullable Gtid oldest;
 
-    /** Whether {@code gtid} is one of the last 65,536. */
+    /** Returns whether {@code gtid} is one of the last 65,536 committed transactions. */
     boolean isRecent(Gtid gtid) {
         return recent.containsKey(gtid);
     }
 
-    /** The sequence number of one of those; 0 for others. */
+    /** Returns the sequence number of a recent transaction, or 0 if {@code gtid} is not recent. */
     long seqOf(Gtid gtid) {
         return recent.getOrDefault(gtid, 0L);
     }
 
-    /** The first of those; empty while no more than those were ever committed here. */
+    /** Returns the oldest recent GTID, or empty if no GTID has been evicted yet. */
     Optional<Gtid> oldest() {
         return Optional.ofNullable(oldest);
     }
 
-    /** Completes with the next {@link #committed} of this GTID or the next {@link #end}. */
+    /**
+     * Returns a future that completes with true on the next {@link #committed} of this GTID, or with false on the next
+     * {@link #end}.
+     */
     CompletableFuture<Boolean> waitFor(Gtid gtid) {
         return waiting.computeIfAbsent(gtid, key -> new CompletableFuture<>());
     }
 
-    /** Takes one waiter's future back out, completed with {@code result}. */
+    /** Removes the future that waits for {@code gtid}, if any, and completes it with {@code result}. */
     void answer(Gtid gtid, boolean result) {
         CompletableFuture<Boolean> future = waiting.remove(gtid);
         if (future != null) {
@@ -62,7 +65,7 @@ final class CommitWaiters {
         }
     }
 
-    /** Whoever still waits gets false. */
+    /** Completes all pending futures with false. */
     void end() {
         waiting.keySet().forEach(gtid -> answer(gtid, false));
     }

@@ -3,14 +3,14 @@ package io.shareddb.log.archive;
 import io.shareddb.log.position.EnginePosition;
 
 /**
- * The end of the committed history as this node knows it.
+ * The end of the committed transaction history, as known to this node.
  *
- * @param seq the last transaction's sequence number; 0 before the first
+ * @param seq the sequence number of the last transaction; 0 before the first
  * @param epoch the open epoch; 0 before the first
- * @param family name of the engine family that writes; empty before the first epoch
- * @param position what an engine holds that has applied all of it
- * @param timestampMillis when the last transaction was captured, milliseconds since 1970; 0 before the first
- * @param logIndex the last entry of the log that is in it
+ * @param family the name of the writing engine's family; empty before the first epoch
+ * @param position the position of an engine that has applied all committed transactions
+ * @param timestampMillis the capture time of the last transaction, in milliseconds since 1970; 0 before the first
+ * @param logIndex the index of the last log entry that this state includes
  */
 public record Committed(
         long seq, long epoch, String family, EnginePosition position, long timestampMillis, long logIndex) {}

@@ -5,21 +5,22 @@ import io.shareddb.log.archive.encoding.FieldWriter;
 import java.nio.ByteBuffer;
 
 /**
- * A leader opens for writes.
+ * The log entry with which a leader opens an epoch for writes.
  *
  * <pre>
- * int&lt;8&gt; epoch | int&lt;8&gt; opening | int&lt;8&gt; timestamp
+ * int&lt;8&gt; epoch | int&lt;8&gt; generation | int&lt;8&gt; timestamp
  * text family | text leader | text engine version | text base | bytes format
  * </pre>
  *
  * @param epoch the leader's Raft term
- * @param opening 1 when the epoch opens, one more each time it is opened again after the engine was restarted
- * @param timestampMillis when, milliseconds since 1970 on the leader's clock
- * @param family name of the engine family that writes
- * @param leader id of the node that leads
- * @param engineVersion as the engine's greeting gives it
- * @param base text of the engine's position, before the first transaction of this epoch
- * @param format the binlog format description event that the transactions were written with; read-only, not to be moved
+ * @param opening the generation: 1 when the epoch opens, and incremented each time it reopens after an engine restart
+ * @param timestampMillis the time of opening on the leader's clock, in milliseconds since 1970
+ * @param family the name of the writing engine's family
+ * @param leader the leader's node ID
+ * @param engineVersion the version from the engine's greeting
+ * @param base the engine's position before the first transaction of this epoch, as text
+ * @param format the binlog format description event for the epoch's transactions; callers must not change its content
+ *     or position
  */
 public record EpochHeader(
         long epoch,
@@ -54,7 +55,7 @@ public record EpochHeader(
                 .bytes(format);
     }
 
-    /** The same with a format of its own, so that a large buffer around it is not kept. */
+    /** Returns a copy with its own format buffer, so that the header does not retain a large backing buffer. */
     EpochHeader detached() {
         ByteBuffer copy = ByteBuffer.allocate(format.remaining());
         copy.put(format.duplicate()).flip();

@@ -5,15 +5,15 @@ import io.shareddb.log.position.EnginePosition;
 import java.nio.ByteBuffer;
 
 /**
- * What a leader says when it opens for writes.
+ * The parameters with which a leader opens an epoch for writes.
  *
- * @param term the term that it leads in, which names the epoch
- * @param timestampMillis now, milliseconds since 1970
- * @param family name of its engine's family
- * @param leader itself
- * @param engineVersion as its engine's greeting gives it
- * @param base what its engine holds: all of the committed history, nothing else
- * @param format its engine's binlog format description event
+ * @param term the leader's Raft term, which becomes the epoch number
+ * @param timestampMillis the current time, in milliseconds since 1970
+ * @param family the name of the engine's family
+ * @param leader the leader's node ID
+ * @param engineVersion the version from the engine's greeting
+ * @param base the engine's position, which must be exactly the end of the committed history
+ * @param format the engine's binlog format description event
  */
 public record EpochOpening(
         long term,

@@ -14,24 +14,26 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the transactions of one leadership into the log. Thread-safe: one thread adds, the log's thread completes.
+ * Appends the transactions of one epoch to the log. Thread-safe: one thread adds fragments, and the log thread
+ * completes the appends.
  *
- * <p>Up to {@code maxInFlight} batches are on their way; what is added meanwhile makes the next one. A batch that is
- * full gains nothing by waiting: of those, {@value #MAX_BYTES_IN_FLIGHT} bytes may be on their way, so that a large
- * transaction keeps network and disks busy. Batches are numbered, and every node drops one that is out of order, so
- * nothing can be committed behind something that was lost. Any failed append, and any exception, ends the epoch for
- * this writer: its owner must step down.
+ * <p>Up to {@code maxInFlight} batches are in flight, and fragments that are added meanwhile form the next batch. A
+ * full batch gains nothing by waiting, so full batches are sent until {@value #MAX_BYTES_IN_FLIGHT} bytes are in
+ * flight. This lets a large transaction keep the network and the disks busy.
  *
- * @param <T> what the adder wants back when a transaction is committed
+ * <p>Batches are numbered, and every node drops a batch that is out of order, so nothing can commit after a lost batch.
+ * A failed append or any exception ends the epoch for this writer, and its owner must then step down.
+ *
+ * @param <T> the type of the ticket that the listener receives when a transaction commits
  */
 public final class EpochWriter<T> implements AutoCloseable {
     /**
-     * How much may wait in memory before {@link #add} says that it is full. More does not make the log faster, but
-     * outlives a collection of the young generation, and fills the old one of a small heap.
+     * The default number of bytes that may be queued before {@link #add} reports a full queue. A larger queue does not
+     * make the log faster. Its contents would survive a young collection and fill the old generation of a small heap.
      */
     public static final int DEFAULT_MAX_QUEUED_BYTES = 4 << 20;
 
-    /** Two messages of the log: one that a follower syncs, and the next one. */
+    /** The size of two log messages: the one that a follower is syncing, and the next one. */
     static final int MAX_BYTES_IN_FLIGHT = 2 << 20;
 
     private final ReplicatedLog log;
@@ -40,14 +42,13 @@ public final class EpochWriter<T> implements AutoCloseable {
     private final int maxInFlight;
     private final long maxQueuedBytes;
 
-    // Guarded by this object's lock: the adder and the log's thread both form batches, and their order must be that of
-    // the queue.
+    // Guarded by this. The adding thread and the log thread both form batches, which must keep the order of the queue.
     private final Deque<Item<T>> queue = new ArrayDeque<>();
     private State state = State.NEW;
     private long term;
     private long opening;
     private long nextNumber = 1;
-    private long queuedBytes; // with those in flight
+    private long queuedBytes; // Includes the bytes in flight.
     private long bytesInFlight;
     private boolean full;
     private boolean sending;
@@ -66,24 +67,28 @@ public final class EpochWriter<T> implements AutoCloseable {
         }
     }
 
-    /** A batch on its way. */
+    /** A batch that was appended but is not committed yet. */
     private record Sent<T>(long number, long bytes, List<T> tickets, long appendedNanos) {}
 
-    /** Who is told; on the log's thread unless said otherwise, must not block. */
+    /**
+     * Receives the writer's notifications. Unless stated otherwise, the methods run on the log thread. They must not
+     * block.
+     */
     public interface Listener<T> {
         /**
-         * These are on a majority's disks and in the archive; in the order in which they were added.
+         * Called when transactions are durable on a quorum and visible in the archive. The tickets are in the order in
+         * which they were added.
          *
-         * @param appendedNanos {@link System#nanoTime} when they were handed to the log
+         * @param appendedNanos the {@link System#nanoTime} at which the batch was passed to the log
          */
         void onCommitted(List<T> tickets, long appendedNanos);
 
-        /** {@link EpochWriter#add} said that it was full; now it is half empty. */
+        /** Called when the queue has drained to half its limit, after {@link EpochWriter#add} reported it as full. */
         void onRoom();
 
         /**
-         * Nothing more is committed through this writer; what was added and not committed may or may not be later.
-         * Once.
+         * Called once when the writer can commit nothing more. The outcome of transactions that were added but not
+         * reported as committed is unknown.
          */
         void onEnded(Throwable cause);
     }
@@ -93,8 +98,10 @@ public final class EpochWriter<T> implements AutoCloseable {
     }
 
     /**
-     * @param maxInFlight how many batches may be on their way at once, from 1
-     * @param maxQueuedBytes after how many bytes that wait or are on their way {@link #add} says that it is full
+     * Creates a writer with explicit limits.
+     *
+     * @param maxInFlight the maximum number of batches in flight, at least 1
+     * @param maxQueuedBytes the number of queued and in-flight bytes at which {@link #add} reports a full queue
      */
     public EpochWriter(
             ReplicatedLog log, LogArchive archive, Listener<T> listener, int maxInFlight, long maxQueuedBytes) {
@@ -106,11 +113,11 @@ public final class EpochWriter<T> implements AutoCloseable {
     }
 
     /**
-     * Opens the epoch. What is added before goes first.
+     * Opens the epoch. Fragments that were added earlier are sent first once the epoch is open.
      *
-     * @param opened whose base must be the end of the committed history
-     * @return where it is in the log; fails with {@link AppendException}, or {@link IllegalStateException} if it did
-     *     not count
+     * @param opened the epoch's parameters, whose base must be the end of the committed history
+     * @return the log position of the epoch header; fails with {@link AppendException}, or with
+     *     {@link IllegalStateException} if the archive rejected the header
      */
     public CompletionStage<Position> open(EpochOpening opened) {
         EpochHeader header;
@@ -128,7 +135,8 @@ public final class EpochWriter<T> implements AutoCloseable {
     }
 
     /**
-     * What is thrown into the future of an append is heard by nobody, and no commit would ever be acknowledged again.
+     * Runs {@code step}, and ends the epoch if it throws. Futures swallow exceptions from callbacks, so commits would
+     * otherwise hang.
      */
     private void endIfFails(Runnable step) {
         try {
@@ -161,10 +169,10 @@ public final class EpochWriter<T> implements AutoCloseable {
     }
 
     /**
-     * Adds a piece; it is sent with the next {@link #flush}, or by itself when a batch is full.
+     * Queues a fragment. The fragment is sent by the next {@link #flush}, or automatically when a batch is full.
      *
-     * @param ticket with a last fragment: given back when the transaction is committed
-     * @return false if the caller should add no more until {@link Listener#onRoom}; this piece was taken all the same
+     * @param ticket for the last fragment of a transaction, the value that the listener receives when it commits
+     * @return false if the caller should pause until {@link Listener#onRoom}; a full queue still accepts this fragment
      */
     public boolean add(Fragment fragment, @Nullable T ticket) {
         boolean enough;
@@ -186,12 +194,12 @@ public final class EpochWriter<T> implements AutoCloseable {
         return room;
     }
 
-    /** Sends what waits, as far as {@code maxInFlight} allows. */
+    /** Sends the queued fragments, as far as the in-flight limits allow. */
     public void flush() {
         Throwable failure = null;
         synchronized (this) {
             if (sending) {
-                return; // an append that completed at once brought us back here: the loop below goes on
+                return; // This is a reentrant call from an append that completed immediately. The outer loop continues.
             }
             sending = true;
             try {
@@ -280,19 +288,19 @@ public final class EpochWriter<T> implements AutoCloseable {
     }
 
     /**
-     * Whether the caller may add more now. Asked after reading was stopped, as {@link Listener#onRoom} may have come
-     * before that.
+     * Returns whether the caller may add more fragments. Check this after pausing reads, because
+     * {@link Listener#onRoom} may have been called before the pause.
      */
     public synchronized boolean hasRoom() {
         return state != State.ENDED && !full;
     }
 
-    /** Whether everything that was added is committed. */
+    /** Returns whether all added fragments are committed. */
     public synchronized boolean isIdle() {
         return queue.isEmpty() && inFlight == 0;
     }
 
-    /** Sends nothing more; what is on its way may still commit. The listener is not called any more. */
+    /** Stops sending and notifying the listener. Batches in flight may still commit. */
     @Override
     public synchronized void close() {
         state = State.ENDED;

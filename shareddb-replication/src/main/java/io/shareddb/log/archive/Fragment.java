@@ -4,32 +4,38 @@ import io.shareddb.log.archive.encoding.EventCompression;
 import java.nio.ByteBuffer;
 
 /**
- * A transaction, or one piece of a large one.
+ * A complete transaction, or one part of a large transaction.
  *
- * @param first it begins the transaction
- * @param last it ends the transaction
- * @param gtid text of the transaction's GTID if first, else empty
- * @param timestampMillis when its capture began, milliseconds since 1970, if first, else 0
- * @param stored {@link #events} as they are in the log: compressed if they are shorter than {@code eventBytes}; not to
- *     be moved or changed
- * @param eventBytes length of the events, at most {@link #MAX_BYTES}
+ * @param first whether this fragment begins the transaction
+ * @param last whether this fragment ends the transaction
+ * @param gtid the transaction's GTID as text in the first fragment, otherwise empty
+ * @param timestampMillis the start of the capture, in milliseconds since 1970, in the first fragment, otherwise 0
+ * @param stored the {@link #events} as stored in the log, which are compressed if they are shorter than
+ *     {@code eventBytes}; callers must not change the buffer's content or position
+ * @param eventBytes the uncompressed length of the events, at most {@link #MAX_BYTES}
  */
 public record Fragment(
         boolean first, boolean last, String gtid, long timestampMillis, ByteBuffer stored, int eventBytes) {
-    /** Larger transactions are cut: small enough to die young in a small heap, large enough to compress well. */
+    /**
+     * The size at which a transaction is split. Fragments are small enough to be collected in the young generation of a
+     * small heap, and large enough to compress well.
+     */
     public static final int MAX_BYTES = 256 << 10;
 
-    /** Less gains little, and would cost small commits time. */
+    /** Compressing less than this saves little space and would add latency to small commits. */
     private static final int MIN_COMPRESSED_BYTES = 16 << 10;
 
     /**
-     * @param events raw binlog events, in pieces cut anywhere; at most {@link #MAX_BYTES}; not to be moved or changed
+     * Creates an uncompressed fragment.
+     *
+     * @param events raw binlog events, which may be split at any byte; at most {@link #MAX_BYTES}; callers must not
+     *     change the buffer's content or position
      */
     public Fragment(boolean first, boolean last, String gtid, long timestampMillis, ByteBuffer events) {
         this(first, last, gtid, timestampMillis, events, events.remaining());
     }
 
-    /** The same, compressed if that is worth it. */
+    /** Returns a compressed copy, or this fragment if it is small, already compressed or incompressible. */
     public Fragment compressed() {
         if (isCompressed() || eventBytes < MIN_COMPRESSED_BYTES) {
             return this;
@@ -39,12 +45,15 @@ public record Fragment(
                 .orElse(this);
     }
 
-    /** Whether {@link #stored} is a copy of its own. */
+    /** Returns whether {@link #stored} is compressed. If so, it is a separate copy of the captured bytes. */
     public boolean isCompressed() {
         return stored.remaining() < eventBytes;
     }
 
-    /** Raw binlog events, in pieces cut anywhere; not to be changed. Decompresses them each time. */
+    /**
+     * Returns the raw binlog events, which may be split at any byte and must not be modified. Each call decompresses
+     * them again.
+     */
     public ByteBuffer events() {
         return isCompressed() ? EventCompression.decompress(stored, eventBytes) : stored.duplicate();
     }

@@ -12,16 +12,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns entries of the log into the history: the rules by which every node, from the same entries, comes to the same
- * transactions with the same numbers. Also used to read the history again from a {@link Checkpoint}. One thread.
+ * Assigns sequence numbers to the transactions in the log. The rules are deterministic, so every node derives the same
+ * transaction history from the same entries. Readers also use this class to replay the history from a
+ * {@link Checkpoint}. Not thread-safe.
  *
  * <ul>
- *   <li>An epoch opens when its term, or within a term its opening, is higher than the open one's, and its base is
- *       where the history ends. Whatever was unfinished is dropped.
- *   <li>A batch counts when it names the open epoch and opening and has the next number. Others are of a deposed
- *       leader, or came after one that was lost: dropped.
- *   <li>A first fragment drops an unfinished transaction: the engine sends it again after a broken connection.
- *   <li>A transaction gets its number with its last fragment.
+ *   <li>An epoch opens if its term, or its generation within the same term, is higher than that of the open epoch, and
+ *       its base is the end of the history. Opening an epoch drops any incomplete transaction.
+ *   <li>A batch is accepted if it has the open epoch and generation and the next batch number. Any other batch is from
+ *       a deposed leader or follows a lost batch, and is dropped.
+ *   <li>A first fragment drops any incomplete transaction, because the engine resends a transaction after a broken
+ *       connection.
+ *   <li>A transaction gets its sequence number with its last fragment.
  * </ul>
  */
 final class History {
@@ -38,7 +40,7 @@ final class History {
     private @Nullable Gtid last;
     private @Nullable PartialTransaction unfinished;
 
-    /** Begins at the start of the log. */
+    /** Creates a sequencer that is positioned at the start of the log. */
     History(Families families) {
         this.families = families;
         this.nextIndex = Checkpoint.START.nextIndex();
@@ -47,9 +49,9 @@ final class History {
     }
 
     /**
-     * Goes on from a checkpoint.
+     * Creates a sequencer that resumes from a checkpoint.
      *
-     * @param header of the checkpoint's epoch; null only if that is 0
+     * @param header the header of the checkpoint's epoch; null only if the epoch is 0
      */
     History(Families families, Checkpoint checkpoint, @Nullable EpochHeader header) {
         this.families = families;
@@ -69,9 +71,9 @@ final class History {
     }
 
     /**
-     * Applies the next entry.
+     * Applies the next log entry.
      *
-     * @param transactions gets each transaction that the entry completes
+     * @param transactions receives each transaction that the entry completes
      */
     void apply(LogEntry entry, Consumer<LoggedTransaction> transactions) {
         long index = entry.position().index();
@@ -121,7 +123,7 @@ final class History {
             unfinished = new PartialTransaction(gtid(fragment.gtid()), fragment.timestampMillis());
         }
         if (unfinished == null) {
-            return; // the rest of a transaction whose beginning was dropped
+            return; // Skip the rest of a transaction whose first fragment was dropped.
         }
         unfinished.add(index, fragment.eventBytes());
         if (fragment.last()) {
@@ -149,12 +151,15 @@ final class History {
         return family.gtid(text);
     }
 
-    /** Goes on with a transaction that a marker left unfinished; its pieces up to there are known to the log alone. */
+    /** Resumes a transaction that was incomplete at the time of a snapshot. Only the log has its earlier fragments. */
     void resume(PartialTransaction rest) {
         unfinished = rest;
     }
 
-    /** The state after the last entry. With an {@link #unfinished} transaction it is no place to begin to read. */
+    /**
+     * Returns the state after the last entry. A reader cannot start from this state if there is an {@link #unfinished}
+     * transaction.
+     */
     Checkpoint checkpoint() {
         return new Checkpoint(
                 nextIndex,
@@ -199,7 +204,7 @@ final class History {
         return nextIndex;
     }
 
-    /** The open epoch; 0: none. */
+    /** Returns the open epoch, or 0 if there is none. */
     long epoch() {
         return header == null ? 0 : header.epoch();
     }

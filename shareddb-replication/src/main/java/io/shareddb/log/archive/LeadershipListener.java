@@ -5,25 +5,28 @@ import io.shareddb.log.NodeId;
 import java.util.Optional;
 
 /**
- * What the log says about this node's role. All calls come on the log's thread, after the archive knows, and must not
- * block.
+ * Receives the log's notifications about this node's role. All methods run on the log thread, after the archive has
+ * processed the change, and must not block.
  */
 public interface LeadershipListener {
-    /** This node leads in {@code term} and the archive holds everything of earlier terms: it may open an epoch. */
+    /**
+     * Called when this node is the leader in {@code term} and the archive has all entries of earlier terms. The node
+     * may now open an epoch.
+     */
     void onLeader(long term);
 
-    /** This node stopped leading in {@code term}. */
+    /** Called when this node is no longer the leader in {@code term}. */
     void onNotLeader(long term);
 
-    /** Who leads, as far as this node knows. */
+    /** Called when the leader known to this node changes. */
     void onLeaderChanged(Optional<NodeId> leader, long term);
 
-    /** This node lacks entries before {@code firstAvailable} that nobody keeps any more. */
+    /** Called when this node lacks entries before {@code firstAvailable} that no node retains. */
     void onReseedRequired(long firstAvailable);
 
-    /** Old entries on this node's disk cannot be read any more; may come more than once. */
+    /** Called when old entries on this node's disk are unreadable. May be called more than once. */
     default void onDamaged(LogCorruptException cause) {}
 
-    /** The log or the archive cannot go on. */
+    /** Called when the log or the archive has failed permanently. */
     void onFatal(Throwable cause);
 }

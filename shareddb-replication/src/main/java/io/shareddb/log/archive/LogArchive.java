@@ -28,11 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The history that is in a {@link ReplicatedLog}: gives it numbers as it comes, and finds its way back into it. Pass it
- * to {@link ReplicatedLog#start}.
+ * The transaction history in a {@link ReplicatedLog}. The archive numbers transactions as they commit, and indexes them
+ * for later lookups. Pass it to {@link ReplicatedLog#start}.
  *
- * <p>Thread-safe. {@link LogListener}'s methods are for the log's thread; lookups run on the caller's thread and read
- * files.
+ * <p>Thread-safe. Only the log thread may call the methods of {@link LogListener}. Lookups run on the caller's thread
+ * and read files.
  */
 public final class LogArchive implements TransactionArchive, LogListener, AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LogArchive.class);
@@ -48,10 +48,10 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     private final ThresholdWaiters seqs = new ThresholdWaiters();
     private final ThresholdWaiters indexes = new ThresholdWaiters();
 
-    /** Log's thread only. */
+    /** Accessed only by the log thread. */
     private History history;
 
-    private final List<Gtid> inEntry = new ArrayList<>(); // transactions of the entry that is being applied
+    private final List<Gtid> inEntry = new ArrayList<>(); // The transactions of the entry that is being applied.
     private long transactionsSinceCheckpoint;
     private long bytesSinceCheckpoint;
 
@@ -64,22 +64,22 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     private volatile boolean failed;
 
     /**
-     * What the open epoch has taken.
+     * The state of the open epoch.
      *
-     * @param epoch 0: none is open
-     * @param opening which opening of it
-     * @param batches how many batches it has taken
-     * @param base the position at which it opened
+     * @param epoch the open epoch, or 0 if there is none
+     * @param opening the generation of that epoch
+     * @param batches the number of batches that were accepted in this generation
+     * @param base the position at which the epoch opened
      */
     record OpenEpoch(long epoch, long opening, long batches, EnginePosition base) {
         static final OpenEpoch NONE = new OpenEpoch(0, 0, 0, InitialPosition.POSITION);
     }
 
     /**
-     * Reads the index in {@code directory}, or makes it.
+     * Opens or creates the index in {@code directory}.
      *
-     * @param families the kinds of engine that may write in this cluster
-     * @param log not started yet
+     * @param families the codecs of the engine families that may write in this cluster
+     * @param log the log, which must not be started yet
      */
     public LogArchive(
             Path directory,
@@ -96,7 +96,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         this.committed = history.committed();
     }
 
-    // ---- the log's thread
+    // ---- Log thread
 
     @Override
     public void onCommitted(LogEntry entry) {
@@ -123,7 +123,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         publish(opened);
         long seq = history.seq() - inEntry.size();
         for (Gtid gtid : inEntry) {
-            commits.committed(gtid, ++seq); // whoever hears of a commit finds it in what is published
+            commits.committed(gtid, ++seq); // Notify waiters only after publishing, so that they can see their commit.
         }
         inEntry.clear();
         if (opened
@@ -138,7 +138,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
 
     private void notifyObservers(LoggedTransaction transaction) {
         Fragment whole = transaction.whole();
-        ByteBuffer events = whole == null ? null : whole.events(); // decompresses
+        ByteBuffer events = whole == null ? null : whole.events(); // This call decompresses the events.
         for (CommitObserver observer : observers) {
             observer.committed(transaction.seq(), events == null ? null : events.duplicate());
         }
@@ -148,7 +148,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         EnginePosition base = opened ? history.position() : openEpoch.base();
         EpochHeader header = history.header();
         if (opened && header != null) {
-            learn(header); // a checkpoint may not be possible here
+            learn(header); // Cache the header now, because a checkpoint may not be possible at this entry.
         }
         openEpoch = new OpenEpoch(history.epoch(), history.opening(), history.nextBatch() - 1, base);
         committed = history.committed();
@@ -168,7 +168,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         failed = true;
         logger.error("archive stopped before log entry {}", history.nextIndex(), cause);
         commits.end();
-        // What the disk gave back was intact: another log would hold the same.
+        // The entry was read intact from disk, so the log of any other node would contain the same bytes.
         listener.onFatal(new IllegalStateException(
                 "log entry " + history.nextIndex() + " cannot be applied: " + cause.getMessage(), cause));
     }
@@ -190,7 +190,8 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         }
         history = restored;
         if (history.unfinished() != null) {
-            transactionsSinceCheckpoint = CHECKPOINT_TRANSACTIONS; // nothing can be read from here: from its end on
+            // A reader cannot start within a transaction. Force a checkpoint as soon as it ends.
+            transactionsSinceCheckpoint = CHECKPOINT_TRANSACTIONS;
         }
         checkpoint();
         index.dropBelow(firstIndex);
@@ -233,12 +234,13 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         listener.onFatal(cause);
     }
 
-    // ---- any thread
+    // ---- Any thread
 
     /**
-     * What is known to be committed, also before the log has started: then as of the last checkpoint. Cheap.
+     * Returns the latest position that is known to be committed. Before the log has started, this is the position of
+     * the last checkpoint. Does not read files.
      *
-     * @param family of this node's engine
+     * @param family the codec of this node's engine
      */
     public EnginePosition knownPosition(PositionCodec family) {
         Committed now = committed;
@@ -260,17 +262,23 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         observers.add(observer);
     }
 
-    /** The sequence number of {@code gtid} if it is one of the last 65,536 transactions, else 0. Does not block. */
+    /**
+     * Returns the sequence number of {@code gtid} if it is one of the last 65,536 transactions, or else 0. Does not
+     * block.
+     */
     public long recentSeq(Gtid gtid) {
         return commits.seqOf(gtid);
     }
 
-    /** Tells the openings of one epoch apart. An epoch opens again when its leader's engine is restarted. */
+    /**
+     * Returns the generation of the open epoch. An epoch reopens with a new generation when its leader's engine
+     * restarts.
+     */
     public long opening() {
         return openEpoch.opening();
     }
 
-    /** What the open epoch has taken so far. */
+    /** Returns the current state of the open epoch. */
     OpenEpoch openEpoch() {
         return openEpoch;
     }
@@ -278,7 +286,8 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     /**
      * {@inheritDoc}
      *
-     * <p>Exact for the last 65,536 transactions; an older one counts if it came after the opening of the epoch.
+     * <p>The result is exact for the last 65,536 transactions. An older transaction counts as committed if it follows
+     * the base of the open epoch.
      */
     @Override
     public boolean isCommitted(Gtid gtid) {
@@ -315,7 +324,9 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         return committed.seq() >= seq ? CompletableFuture.completedFuture(null) : seqs.whenReached(seq);
     }
 
-    /** Completes when the history holds everything up to this entry of the log. Completes on the log's thread. */
+    /**
+     * Returns a stage that completes on the log thread when the archive has applied all entries up to {@code logIndex}.
+     */
     public CompletionStage<Void> whenApplied(long logIndex) {
         return committed.logIndex() >= logIndex
                 ? CompletableFuture.completedFuture(null)
@@ -349,7 +360,7 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
                 .orElseThrow(() -> new NoSuchElementException("epoch " + epoch + " is not in the archive"));
     }
 
-    /** The version of the engine that wrote in {@code epoch}, as its greeting gave it. */
+    /** Returns the version of the engine that wrote in {@code epoch}, as reported in its greeting. */
     public String engineVersionOf(long epoch) {
         return index.header(epoch)
                 .map(EpochHeader::engineVersion)
@@ -362,16 +373,16 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     }
 
     /**
-     * A marker for a node that gets a copy of the database at {@code seq}: its log may begin there, and then has all
-     * that the copy lacks. Reads files.
+     * Returns the snapshot metadata for a node that is reseeded with the data as of {@code seq}. A log that starts at
+     * this snapshot contains all transactions that the data lacks. Reads files.
      *
-     * @throws IllegalStateException if the log has dropped it
+     * @throws IllegalStateException if retention has dropped the transaction
      */
     public ArchiveMarker markerAt(long seq) {
         return lookup.markerAt(seq);
     }
 
-    /** The oldest transaction that can still be read. */
+    /** Returns the sequence number of the oldest transaction that can still be read. */
     public long firstSeq() {
         return index.first(log.state().firstIndex())
                 .map(checkpoint -> checkpoint.seq() + 1)
@@ -379,8 +390,8 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     }
 
     /**
-     * A transaction that can still be read, or the one before the first of them, after which come all that were
-     * captured at {@code millis} since 1970 or later.
+     * Returns a sequence number after which all retained transactions follow that were captured at or after
+     * {@code millis} since 1970. The result is at least one less than {@link #firstSeq}.
      */
     public long seqBefore(long millis) {
         long known = index.last(
@@ -391,7 +402,10 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         return Math.max(known, firstSeq() - 1);
     }
 
-    /** The last entry of the log that is known to be older than {@code millis} since 1970; 0 if none is. */
+    /**
+     * Returns the index of the last log entry that is known to be older than {@code millis} since 1970, or 0 if there
+     * is none.
+     */
     public long indexBefore(long millis) {
         return index.last(
                         checkpoint -> checkpoint.timestampMillis() < millis,
@@ -401,11 +415,10 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     }
 
     /**
-     * Drops what is not needed any more: whole segments of the log with nothing in them beyond {@code seq} and
-     * {@code lastIndex}. Reads and writes files.
+     * Deletes the log segments that contain nothing after {@code seq} and {@code lastIndex}. Reads and writes files.
      *
-     * @param seq the last transaction that may be dropped
-     * @param lastIndex the last entry of the log that may be
+     * @param seq the last transaction that may be deleted
+     * @param lastIndex the last log entry that may be deleted
      */
     public void release(long seq, long lastIndex) {
         Predicate<Checkpoint> released =
@@ -419,8 +432,8 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
     }
 
     /**
-     * Closes the index; the log goes first, and with it its thread. How far the history was known to be committed stays
-     * in the index.
+     * Writes a final checkpoint, which records how far the history is known to be committed, and closes the index.
+     * Close the log first, so that its thread has stopped.
      */
     @Override
     public void close() {
@@ -431,7 +444,9 @@ public final class LogArchive implements TransactionArchive, LogListener, AutoCl
         index.close();
     }
 
-    /** A reader met this header: its format may be asked for even if the index has lost it. */
+    /**
+     * Caches an epoch header that was read from the log, so that its format is available even if the index has lost it.
+     */
     void learn(EpochHeader header) {
         index.learn(header);
     }

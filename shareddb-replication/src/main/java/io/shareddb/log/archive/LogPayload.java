@@ -5,11 +5,14 @@ import io.shareddb.log.archive.encoding.FieldReader;
 import java.nio.ByteBuffer;
 
 /**
- * What an entry of the log holds: the opening of an epoch, or a batch of transactions.
+ * The payload of a log entry: an epoch header or a batch of transactions.
  *
- * <pre>int&lt;1&gt; kind: 1 epoch, 2 batch | int&lt;1&gt; version of the layout: 1 | body</pre>
+ * <pre>
+ * int&lt;1&gt; kind: 1 epoch, 2 batch | int&lt;1&gt; layout version: 1 | body
+ * </pre>
  *
- * Integers are big endian; {@code text} (UTF-8) and {@code bytes} have their length in front, {@code int<4>}.
+ * <p>Integers are big endian. A {@code text} (UTF-8) or {@code bytes} field is prefixed with its length as
+ * {@code int<4>}.
  */
 sealed interface LogPayload permits EpochHeader, Batch {
     int EPOCH = 1;
@@ -17,9 +20,9 @@ sealed interface LogPayload permits EpochHeader, Batch {
     int VERSION = 1;
 
     /**
-     * Reads a payload; views into it stay valid as long as it is not changed.
+     * Decodes a payload. The result contains views of {@code payload}, which must not be modified afterwards.
      *
-     * @throws LogCorruptException if it is anything else than a payload of a known version
+     * @throws LogCorruptException if the payload is malformed or has an unknown kind or version
      */
     static LogPayload read(ByteBuffer payload) {
         FieldReader reader = new FieldReader(payload);
@@ -34,6 +37,6 @@ sealed interface LogPayload permits EpochHeader, Batch {
         return result;
     }
 
-    /** The encoded form, to be appended. */
+    /** Encodes this payload for appending to the log. */
     ByteBuffer encode();
 }

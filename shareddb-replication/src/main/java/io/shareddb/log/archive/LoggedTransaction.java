@@ -3,7 +3,7 @@ package io.shareddb.log.archive;
 import io.shareddb.log.position.Gtid;
 import org.jspecify.annotations.Nullable;
 
-/** A transaction as {@link History} found it in the log. Immutable. */
+/** A transaction that {@link History} has found in the log. Immutable. */
 final class LoggedTransaction {
     private final long seq;
     private final long epoch;
@@ -14,8 +14,10 @@ final class LoggedTransaction {
     private final @Nullable Fragment whole;
 
     /**
-     * @param entries the log entries that hold its fragments, ascending; owned by this object
-     * @param whole its only fragment; null if it has several
+     * Creates a transaction.
+     *
+     * @param entries the indexes of the log entries that contain its fragments, ascending; owned by this object
+     * @param whole the only fragment, or null if the transaction has several
      */
     LoggedTransaction(
             long seq,

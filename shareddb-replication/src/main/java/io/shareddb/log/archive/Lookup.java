@@ -14,7 +14,10 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Finds places in the history: the nearest checkpoint, then entry by entry from there. Thread-safe; reads files. */
+/**
+ * Searches the transaction history by finding the nearest checkpoint and scanning the log from there. Reads files.
+ * Thread-safe.
+ */
 final class Lookup {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
@@ -28,12 +31,12 @@ final class Lookup {
         this.families = families;
     }
 
-    /** Called for each transaction; false ends the scan. */
+    /** Receives each transaction of a scan, and returns false to stop the scan. */
     private interface Visitor {
         boolean visit(LoggedTransaction transaction, EnginePosition after);
     }
 
-    /** The last place of which {@code before} is true. */
+    /** Returns a sequencer that is positioned at the last checkpoint that matches {@code before}. */
     History historyBefore(Predicate<Checkpoint> before) {
         return open(index.last(before, log.state().firstIndex())
                 .orElseThrow(() -> new IllegalStateException(
@@ -48,7 +51,7 @@ final class Lookup {
         if (position.equals(end.position())) {
             return new Resolution(end.seq() + 1, false, false);
         }
-        if (end.epoch() == 0) { // no history yet: whatever the engine holds may become its base
+        if (end.epoch() == 0) { // There is no history yet, so any position of the engine may become its base.
             return new Resolution(1, !position.text().isEmpty(), false);
         }
         PositionCodec family = families.named(end.family());
@@ -79,7 +82,7 @@ final class Lookup {
         return new Resolution(found.seq + 1, !position.equals(found.position), false);
     }
 
-    /** Not even the oldest transaction that is still known is in {@code position}. */
+    /** Resolves a position that does not contain even the oldest retained transaction. */
     private Resolution beforeTheFirst(EnginePosition position) {
         Checkpoint first = index.first(log.state().firstIndex()).orElse(Checkpoint.START);
         boolean exactly = !first.position().isEmpty() && position.text().equals(first.position());
@@ -92,7 +95,7 @@ final class Lookup {
         @Nullable
         Gtid gtid;
 
-        /** What an engine holds that holds exactly the history up to here. */
+        /** The position of an engine that has applied exactly the transactions up to this one. */
         EnginePosition position;
 
         Found(long seq, @Nullable Gtid gtid, EnginePosition position) {
@@ -135,13 +138,17 @@ final class Lookup {
         History history = historyBefore(checkpoint -> checkpoint.seq() <= seq);
         EnginePosition[] position = {history.position()};
         scan(history, seq, (transaction, after) -> {
-            position[0] = after; // the history itself goes on to the end of the entry, which may hold more transactions
+            // The sequencer itself advances to the end of the entry, which may contain more transactions.
+            position[0] = after;
             return true;
         });
         return position[0];
     }
 
-    /** The last place at or before {@code seq}, with the term of the entry before it. */
+    /**
+     * Returns the snapshot metadata of the last checkpoint at or before {@code seq}, with the log position of the entry
+     * that precedes it.
+     */
     ArchiveMarker markerAt(long seq) {
         long firstIndex = log.state().firstIndex();
         History history = historyBefore(checkpoint -> checkpoint.seq() <= seq);
@@ -164,7 +171,7 @@ final class Lookup {
         }
     }
 
-    /** Visits transactions up to {@code endSeq}, which is committed. */
+    /** Visits the transactions up to {@code endSeq}, which must be committed. */
     private void scan(History history, long endSeq, Visitor visitor) {
         if (history.seq() >= endSeq) {
             return;

@@ -9,11 +9,11 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of the history as the log keeps it between two entries.
+ * Serializes the state of the transaction history between two entries, which the log stores as its snapshot.
  *
  * <pre>
- * int&lt;1&gt; version of the layout: 1 | {@link Checkpoint} | int&lt;1&gt; an epoch is open | its {@link EpochHeader} if so
- * int&lt;1&gt; a transaction is unfinished | if so: text gtid, int&lt;8&gt; timestamp, int&lt;8&gt; bytes so far
+ * int&lt;1&gt; layout version: 1 | {@link Checkpoint} | int&lt;1&gt; an epoch is open | if so: {@link EpochHeader}
+ * int&lt;1&gt; a transaction is incomplete | if so: text gtid, int&lt;8&gt; timestamp, int&lt;8&gt; bytes so far
  * </pre>
  */
 final class Marker {

@@ -4,7 +4,7 @@ import io.shareddb.log.archive.encoding.FieldWriter;
 import io.shareddb.log.position.Gtid;
 import java.util.Arrays;
 
-/** A transaction whose last fragment has not come yet. One thread. */
+/** A transaction whose last fragment has not arrived yet. Not thread-safe. */
 final class PartialTransaction {
     private final Gtid gtid;
     private final long timestampMillis;
@@ -17,7 +17,7 @@ final class PartialTransaction {
         this.timestampMillis = timestampMillis;
     }
 
-    /** What a marker left over: {@link #entries} lacks those before it. */
+    /** Restores a transaction from snapshot metadata. Its {@link #entries} lack the entries before the snapshot. */
     PartialTransaction(Gtid gtid, long timestampMillis, long eventBytes) {
         this(gtid, timestampMillis);
         this.eventBytes = eventBytes;
@@ -45,7 +45,7 @@ final class PartialTransaction {
         return eventBytes;
     }
 
-    /** The log entries that hold its fragments so far, ascending. */
+    /** Returns the indexes of the log entries that contain the fragments so far, in ascending order. */
     long[] entries() {
         return Arrays.copyOf(entries, count);
     }

@@ -1,11 +1,11 @@
 package io.shareddb.log.archive;
 
 /**
- * Where an engine's position lies in the committed history.
+ * The location of an engine's position in the committed transaction history.
  *
  * @param nextSeq the first transaction that the engine lacks
- * @param diverged the engine holds a transaction that the history does not have; if {@code nextSeq} lies behind the end
- *     of the history as this node knows it, the engine may only be ahead of what this node knows yet
- * @param dropped transactions that it lacks were dropped by retention: only a reseed helps
+ * @param diverged whether the engine has a transaction that the history lacks; if {@code nextSeq} is past the end of
+ *     this node's history, the engine may merely be ahead of this node
+ * @param dropped whether retention has dropped transactions that the engine lacks, so that it must be reseeded
  */
 public record Resolution(long nextSeq, boolean diverged, boolean dropped) {}

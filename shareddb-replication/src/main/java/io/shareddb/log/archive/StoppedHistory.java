@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The history of a node that does not run: what its log holds, and how much of that was known to be committed when it
- * ran. One thread.
+ * The transaction history of a stopped node: the transactions in its log, and how many of them the node knew to be
+ * committed. Not thread-safe.
  */
 public final class StoppedHistory implements Consumer<LogEntry> {
     private final History history;
@@ -19,10 +19,11 @@ public final class StoppedHistory implements Consumer<LogEntry> {
     private long committedSeq;
 
     /**
-     * Begins at {@code start}; the entries behind it follow.
+     * Creates a history that is positioned at {@code start}. The caller then passes the later entries to
+     * {@link #accept}.
      *
-     * @param directory of its archive
-     * @param start the newest marker of its log
+     * @param directory the directory of the node's archive
+     * @param start the latest snapshot of the node's log
      */
     public StoppedHistory(Path directory, Collection<? extends PositionCodec> families, Optional<LogStart> start) {
         Families known = new Families(families);
@@ -45,14 +46,14 @@ public final class StoppedHistory implements Consumer<LogEntry> {
         history.apply(entry, transaction -> {});
     }
 
-    /** The last transaction in its log, committed or not. */
+    /** Returns the sequence number of the last transaction in the log, whether or not it is committed. */
     public long seq() {
         return history.seq();
     }
 
     /**
-     * The last transaction that it is known to have taken for committed; it may have known of more. Above {@link #seq}
-     * if some are lost.
+     * Returns the last transaction that the node recorded as committed. Later transactions may have been committed too.
+     * The result exceeds {@link #seq} if the log has lost transactions.
      */
     public long committedSeq() {
         return committedSeq;

@@ -5,25 +5,31 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Futures that complete when a growing number reaches their value. Thread-safe; one thread calls {@link #reached}. */
+/**
+ * A set of futures that complete when an increasing value reaches their thresholds. Thread-safe, but only one thread
+ * may call {@link #reached}.
+ */
 final class ThresholdWaiters {
     private record Waiter(long threshold, long number, CompletableFuture<Void> future) {}
 
-    /** Guarded by this. {@link #lowest} tells without the lock whether a waiter is due. */
+    /** Guarded by this. {@link #lowest} allows a lock-free check for whether any waiter is due. */
     private final TreeSet<Waiter> waiters =
             new TreeSet<>(Comparator.comparingLong(Waiter::threshold).thenComparingLong(Waiter::number));
 
-    private long added; // guarded by this
+    private long added; // Guarded by this.
     private volatile long lowest = Long.MAX_VALUE;
     private volatile long value;
 
-    /** Returns a future that a caller cancels when it stops waiting, which frees the entry. */
+    /**
+     * Returns a future that completes when the value reaches {@code threshold}. A caller that stops waiting should
+     * cancel the future, which removes the waiter.
+     */
     CompletableFuture<Void> whenReached(long threshold) {
         CompletableFuture<Void> future = new CompletableFuture<>();
         Waiter waiter = add(threshold, future);
         var unused = future.whenComplete((reached, failure) -> remove(waiter));
         if (value >= threshold) {
-            future.complete(null); // the value arrived while the waiter was added
+            future.complete(null); // The value may have reached the threshold while the waiter was being added.
         }
         return future;
     }

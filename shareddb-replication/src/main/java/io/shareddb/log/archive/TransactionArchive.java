@@ -8,39 +8,47 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
-/** The committed history: what the log holds, as transactions numbered alike on every node. Thread-safe. */
+/** The committed transaction history. Each transaction has the same sequence number on every node. Thread-safe. */
 public interface TransactionArchive {
+    /** Returns the current end of the committed history. */
     Committed committed();
 
     /**
-     * Whether {@code gtid}, reported by this node's engine in the open epoch, is on a majority's disks. Never blocks.
+     * Returns whether {@code gtid}, which this node's engine reported in the open epoch, is durable on a quorum. Never
+     * blocks.
      */
     boolean isCommitted(Gtid gtid);
 
     /**
-     * Completes with true once {@link #isCommitted}, with false when the epoch ended before: then the outcome is
-     * unknown for now. Completes on the log's thread; callbacks must not block.
+     * Returns a stage that completes with true once {@link #isCommitted} is true. It completes with false if the epoch
+     * ends first, in which case the outcome is not known yet. The stage completes on the log thread, so callbacks must
+     * not block.
      */
     CompletionStage<Boolean> whenCommitted(Gtid gtid);
 
-    /** Completes when {@link #committed} has reached {@code seq}. Completes on the log's thread. */
+    /** Returns a stage that completes on the log thread when {@link #committed} has reached {@code seq}. */
     CompletionStage<Void> whenSeq(long seq);
 
-    /** Where {@code position} lies; reads files. */
+    /** Locates {@code position} in the history. Reads files. */
     Resolution resolve(EnginePosition position);
 
-    /** The seq of exactly this transaction, if the history has it; reads files. */
+    /**
+     * Returns the sequence number of the transaction with exactly this GTID, or empty if the history lacks it. Reads
+     * files.
+     */
     OptionalLong seqOf(Gtid gtid);
 
-    /** What an engine holds that has applied everything up to {@code seq}; reads files. */
+    /** Returns the position of an engine that has applied all transactions up to {@code seq}. Reads files. */
     EnginePosition positionAt(long seq);
 
-    /** Who opened {@code epoch}; empty if that is not known here, as for 0. */
+    /** Returns the node that opened {@code epoch}, or empty if this node does not know the epoch or the epoch is 0. */
     Optional<NodeId> leaderOf(long epoch);
 
-    /** The binlog format description that the transactions of {@code epoch} were written with. */
+    /** Returns the binlog format description event for the transactions of {@code epoch}. */
     ByteBuffer formatOf(long epoch);
 
-    /** Reads from {@code fromSeq} on and waits at the end. */
+    /**
+     * Opens a cursor that starts at {@code fromSeq}. At the end of the history, the cursor waits for new transactions.
+     */
     TransactionCursor read(long fromSeq);
 }

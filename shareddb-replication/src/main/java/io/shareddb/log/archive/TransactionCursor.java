@@ -3,9 +3,9 @@ package io.shareddb.log.archive;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Reads transactions in order of seq; one thread at a time, reads files. */
+/** Reads transactions from the log files in sequence order. Only one thread at a time may use a cursor. */
 public interface TransactionCursor extends AutoCloseable {
-    /** The next transaction, or null when none came in time or the archive was closed. */
+    /** Returns the next transaction, or null if the timeout elapses or the archive is closed. */
     @Nullable
     TransactionRecord next(Duration timeout) throws InterruptedException;
 

@@ -4,21 +4,27 @@ import io.shareddb.log.position.Gtid;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 
-/** One committed transaction: its raw binlog events in order. Immutable; large ones are read piece by piece. */
+/**
+ * A committed transaction with its raw binlog events in order. A large transaction is read one fragment at a time.
+ * Immutable.
+ */
 public interface TransactionRecord {
-    /** From 1, without gaps, the same on all nodes. */
+    /** Returns the sequence number. Sequence numbers start at 1, have no gaps, and are the same on all nodes. */
     long seq();
 
     long epoch();
 
     Gtid gtid();
 
-    /** When the leader captured it, milliseconds since 1970. */
+    /** Returns the time at which the leader captured the transaction, in milliseconds since 1970. */
     long timestampMillis();
 
-    /** Bytes of all events. */
+    /** Returns the total size of the events in bytes. */
     long eventBytes();
 
-    /** The events, whole or in pieces that are cut anywhere; read from the log as the iterator goes on. */
+    /**
+     * Returns the events in one or more buffers, which may be split at any byte. The iterator reads them from the log
+     * on demand.
+     */
     Iterator<ByteBuffer> events();
 }

@@ -1,4 +1,7 @@
-/** The committed history as transactions with sequence numbers. Start at {@link TransactionArchive}. */
+/**
+ * The committed transaction history, in which each transaction has a sequence number. Start at
+ * {@link TransactionArchive}.
+ */
 @NullMarked
 package io.shareddb.log.archive;
 

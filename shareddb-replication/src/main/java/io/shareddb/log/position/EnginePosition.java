@@ -1,16 +1,19 @@
 package io.shareddb.log.position;
 
 /**
- * What an engine holds of the history: a last GTID per domain (MariaDB) or a set of GTIDs (MySQL). Immutable value: two
- * of one history are equal if and only if they hold the same transactions.
+ * The part of the transaction history that an engine has applied: the last GTID per domain (MariaDB) or a GTID set
+ * (MySQL). Immutable. Two positions in the same history are equal if and only if they contain the same transactions.
  */
 public interface EnginePosition {
-    /** Text that {@link PositionCodec#position} reads back; empty before the first transaction. */
+    /**
+     * Returns the text form, which {@link PositionCodec#position} parses. The text is empty before the first
+     * transaction.
+     */
     String text();
 
-    /** Whether an engine at this position has {@code gtid}, provided that both belong to one history. */
+    /** Returns whether an engine at this position has applied {@code gtid}. Both must belong to the same history. */
     boolean contains(Gtid gtid);
 
-    /** This position and {@code gtid}, the next transaction of the history. */
+    /** Returns the position after applying {@code gtid}, which must be the next transaction of the history. */
     EnginePosition plus(Gtid gtid);
 }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The kinds of engine whose transactions can be read. Immutable. */
+/** The codecs of the supported engine families, by name. Immutable. */
 public final class Families {
     private final Map<String, PositionCodec> byName;
 
@@ -14,7 +14,11 @@ public final class Families {
         byName = families.stream().collect(Collectors.toUnmodifiableMap(PositionCodec::name, Function.identity()));
     }
 
-    /** The family of that name, which the log wrote. */
+    /**
+     * Returns the codec for a family name that was read from the log.
+     *
+     * @throws LogCorruptException if this node does not support the family
+     */
     public PositionCodec named(String name) {
         PositionCodec family = byName.get(name);
         if (family == null) {

@@ -1,6 +1,6 @@
 package io.shareddb.log.position;
 
-/** The position before any epoch was opened: which family of engine will write is not known yet. */
+/** The position before the first epoch opens, when the engine family is not known yet. */
 public enum InitialPosition implements EnginePosition {
     POSITION;
 

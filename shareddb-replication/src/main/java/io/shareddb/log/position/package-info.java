@@ -1,4 +1,4 @@
-/** Identities of transactions and positions in the history, whatever engine wrote them. */
+/** Engine-independent transaction identifiers and positions in the transaction history. */
 @NullMarked
 package io.shareddb.log.position;
 

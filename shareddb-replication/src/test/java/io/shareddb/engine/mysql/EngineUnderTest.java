@@ -6,16 +6,19 @@ import io.shareddb.engine.mysql.flavor.mysql.MySqlFamily;
 import io.shareddb.engine.mysql.managed.EngineBinaries;
 import java.nio.file.Path;
 
-/** The engine of this run: the one that the system property {@code shareddb.engine} names, or the packaged MariaDB. */
+/**
+ * The engine of this test run. The system property {@code shareddb.engine} selects it; the default is the packaged
+ * MariaDB.
+ */
 public final class EngineUnderTest {
-    /** Holds the unpacked engine and the templates of data directories, as it does for nodes. */
+    /** The cache of the unpacked engine and the data directory templates, which nodes use too. */
     public static final Path CACHE = EngineBinaries.userCache();
 
     private static final String NAME = System.getProperty("shareddb.engine", "");
     private static final EngineBinaries BINARIES = NAME.isEmpty() ? packaged() : EngineBinaries.find(NAME);
 
     static {
-        if (Boolean.getBoolean("shareddb.test.mysql") && !isMySql()) { // MariaDB also installs a mysqld
+        if (Boolean.getBoolean("shareddb.test.mysql") && !isMySql()) { // MariaDB also installs a mysqld.
             throw new IllegalStateException(BINARIES.server() + " is " + BINARIES.describe() + " (expected: MySQL)");
         }
     }

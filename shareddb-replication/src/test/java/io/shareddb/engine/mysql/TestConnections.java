@@ -6,7 +6,7 @@ import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 
-/** Connections without a pool. */
+/** Creates unpooled connections for tests. */
 public final class TestConnections implements DataSourceFactory {
     @Override
     public Connections open(String host, int port, Credentials account) {

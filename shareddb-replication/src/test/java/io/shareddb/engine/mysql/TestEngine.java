@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A managed engine with small settings, and SQL on it. */
+/** A managed engine with a small configuration and helpers that run SQL on it. */
 public final class TestEngine implements AutoCloseable {
     public static final Credentials CLIENT = new Credentials("root", "it's \\ sëcret");
 
@@ -42,7 +42,8 @@ public final class TestEngine implements AutoCloseable {
                         CLIENT,
                         new TestConnections())
                 .withBufferPoolMegabytes(32)
-                .withOptions(List.of("--loose-innodb-log-file-size=16M")); // as in the template; copies are smaller too
+                // Matches the template and keeps snapshots small.
+                .withOptions(List.of("--loose-innodb-log-file-size=16M"));
     }
 
     public static TestEngine started(Path directory) throws InterruptedException {
@@ -72,7 +73,7 @@ public final class TestEngine implements AutoCloseable {
         return process.access().administration().getConnection();
     }
 
-    /** As the operator, unlogged. */
+    /** Executes statements as the operator, without writing them to the binlog. */
     public void execute(String... statements) throws SQLException {
         try (Connection connection = asOperator();
                 Statement statement = connection.createStatement()) {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A corpus of everything that a database can hold, and the whole content of an engine as comparable text. */
+/** Creates a corpus with every kind of database object, and renders an engine's entire content as comparable text. */
 public final class WholeContent {
     private static final String OTHERS = "('mysql','sys','information_schema','performance_schema')";
 
@@ -37,8 +37,8 @@ public final class WholeContent {
     }
 
     /**
-     * Definitions, checksums and rows by name; left out is what replication itself does not keep: times, grantors,
-     * event states.
+     * Returns the definitions, checksums and rows, keyed by the query that read them. Omits the values that replication
+     * does not preserve: timestamps, grantors and event states.
      */
     public static Map<String, String> of(TestEngine engine) throws SQLException {
         Map<String, String> content = new TreeMap<>();
@@ -126,7 +126,7 @@ public final class WholeContent {
         return content;
     }
 
-    /** What is not equal, one entry each; empty if nothing. */
+    /** Returns one entry per difference between the two engines, or an empty list if they are equal. */
     public static List<String> differences(TestEngine one, TestEngine other) throws SQLException {
         Map<String, String> first = of(one);
         Map<String, String> second = of(other);
@@ -144,7 +144,7 @@ public final class WholeContent {
     }
 
     private static void add(Map<String, String> content, Connection connection, String sql) throws SQLException {
-        // Each node makes the clients' account itself, at its own time.
+        // Each node creates the client account itself, so the timestamps differ.
         content.put(sql, query(connection, sql).toString().replaceAll("\"password_last_changed\":\\d+", ""));
     }
 

@@ -103,7 +103,7 @@ class FilesFormatTest {
         assertThatThrownBy(() -> read(out.toByteArray())).hasMessageContaining("not a file copy");
     }
 
-    /** A copy without the large files. */
+    /** Returns a snapshot without the large files. */
     private byte[] small() throws IOException {
         return written(new FilesHeader(
                 "mariadb",

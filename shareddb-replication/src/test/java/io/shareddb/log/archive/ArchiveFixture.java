@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** An archive over a log in memory; all runs in the test's thread. */
+/** An archive on top of an in-memory log. Everything runs on the test's thread. */
 public final class ArchiveFixture {
     static final FakeCodec FAMILY = new FakeCodec();
 
@@ -31,7 +31,7 @@ public final class ArchiveFixture {
         log.start(archive);
     }
 
-    /** After a crash: files and log are there, memory is not. */
+    /** Simulates a crash and a restart, which keep the files and the log but lose the in-memory state. */
     ArchiveFixture restarted(Path directory) {
         return new ArchiveFixture(directory, log.restarted());
     }
@@ -85,7 +85,7 @@ public final class ArchiveFixture {
         log.receive(epoch, new Batch(epoch, opening, number, List.of(fragments)).encode());
     }
 
-    /** What the archive holds from {@code seq} on: {@code seq:gtid=events}. */
+    /** Returns the transactions from {@code seq} onwards, each formatted as {@code seq:gtid=events}. */
     List<String> history(long seq) throws InterruptedException {
         List<String> found = new ArrayList<>();
         try (TransactionCursor cursor = archive.read(seq)) {

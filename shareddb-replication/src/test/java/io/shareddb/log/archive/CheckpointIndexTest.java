@@ -24,7 +24,7 @@ class CheckpointIndexTest {
         AtomicInteger synced = new AtomicInteger();
         CheckpointIndex[] index = new CheckpointIndex[1];
         index[0] = CheckpointIndex.open(directory, file -> {
-            // The disk takes as long as it takes the log's thread to add a checkpoint.
+            // Simulate a slow disk: the sync blocks until another thread has added a checkpoint.
             CompletableFuture.runAsync(() -> index[0].add(checkpoint(20), header))
                     .orTimeout(10, TimeUnit.SECONDS)
                     .join();
@@ -32,7 +32,7 @@ class CheckpointIndexTest {
             synced.incrementAndGet();
         });
         index[0].force();
-        assertThat(synced).hasValue(0); // nothing was written yet
+        assertThat(synced).hasValue(0); // Nothing has been written yet.
         index[0].add(checkpoint(10), header);
         index[0].force();
         assertThat(synced).hasValue(1);

@@ -138,7 +138,8 @@ class EpochWriterTest {
         EpochWriter<String> broken = writer(1, 1 << 20);
         assertThat(open(broken, 4, position(""))).isCompleted();
         Fragment impossible =
-                new Fragment(true, true, "0-1-1", 1, ByteBuffer.allocate(3 << 20)); // the log takes no such entry
+                // The log rejects an entry of this size.
+                new Fragment(true, true, "0-1-1", 1, ByteBuffer.allocate(3 << 20));
         broken.add(impossible, "t1");
         broken.flush();
         assertThat(told).containsExactly("ended IllegalArgumentException");
@@ -173,7 +174,7 @@ class EpochWriterTest {
     }
 
     @Test
-    void deposedLeaderCommitsNothingMore() throws Exception { // DESIGN, promise 4
+    void deposedLeaderCommitsNothingMore() throws Exception { // Verifies promise 4 of the design document.
         for (boolean keep : new boolean[] {false, true}) {
             told.clear();
             node = new ArchiveFixture(directory.resolve("keep-" + keep));

@@ -56,7 +56,7 @@ class LogArchiveTest {
     }
 
     @Test
-    void batchOfDeposedLeaderGetsNoSequenceNumber() throws Exception { // DESIGN, promise 4
+    void batchOfDeposedLeaderGetsNoSequenceNumber() throws Exception { // Verifies promise 4 of the design document.
         ArchiveFixture node = new ArchiveFixture(directory);
         node.open(1, "");
         node.batch(1, 1, whole("0-1-1"));
@@ -113,7 +113,7 @@ class LogArchiveTest {
         node.batch(1, 1, whole("0-1-1"), first("0-1-2", "a"));
         node.batch(1, 2, middle("b"), middle("c"));
         assertThat(node.history(1)).hasSize(1);
-        node.batch(9, 1, whole("0-9-9")); // of nobody
+        node.batch(9, 1, whole("0-9-9")); // This batch belongs to an epoch that was never opened.
         node.batch(1, 3, last("d"), whole("0-1-3"));
         assertThat(node.history(1))
                 .containsExactly("1:0-1-1=events of 0-1-1", "2:0-1-2=abcd", "3:0-1-3=events of 0-1-3");
@@ -176,14 +176,15 @@ class LogArchiveTest {
         }
         Resolution ahead = node.archive.resolve(position("0-2-3001"));
         assertThat(ahead.diverged()).isTrue();
-        assertThat(ahead.nextSeq()).isEqualTo(3001); // it may only be ahead of what is known here
+        assertThat(ahead.nextSeq()).isEqualTo(3001); // The engine may merely be ahead of this node.
         assertThat(node.archive.resolve(position("0-9-1500")).nextSeq()).isEqualTo(1501);
         assertThat(node.history(2998)).hasSize(3);
         assertThatThrownBy(() -> node.archive.positionAt(3001)).isInstanceOf(IllegalArgumentException.class);
     }
 
     /**
-     * What comes after it in its entry of the log is not part of it, or an engine that lacks that would never get it.
+     * The position must exclude later transactions of the same log entry. Otherwise, an engine that lacks them would
+     * never receive them.
      */
     @Test
     void positionWithinABatchEndsThere() {
@@ -197,7 +198,7 @@ class LogArchiveTest {
         }
     }
 
-    /** Transactions of 100 bytes or so, epoch 2 from 2001 on. */
+    /** Creates a history of transactions of about 100 bytes each. Epoch 2 starts at transaction 2001. */
     private ArchiveFixture longHistory(int count) {
         ArchiveFixture node = new ArchiveFixture(directory);
         append(node, count);

@@ -29,7 +29,7 @@ class LogPayloadTest {
         assertThat(hex(EPOCH.encode()))
                 .isEqualTo("01" + "01" // kind, version
                         + "0000000000000007" // epoch
-                        + "0000000000000002" // opening
+                        + "0000000000000002" // generation
                         + "0000018bcfe56800" // timestamp
                         + "00000007" + "6d617269616462" // "mariadb"
                         + "00000002" + "6e31" // "n1"
@@ -44,9 +44,9 @@ class LogPayloadTest {
         assertThat(hex(batch.encode()))
                 .isEqualTo("02" + "01" // kind, version
                         + "0000000000000007" // epoch
-                        + "0000000000000002" // opening
-                        + "0000000000000003" // number
-                        + "00000002" // fragments
+                        + "0000000000000002" // generation
+                        + "0000000000000003" // batch number
+                        + "00000002" // fragment count
                         + "01" + "00000005" + "302d312d35" + "0000000000001388" // first: "0-1-5", timestamp 5000
                         + "00000002" + "6162" // events
                         + "02" + "00000001" + "63"); // last
@@ -82,7 +82,7 @@ class LogPayloadTest {
         new Random(7).nextBytes(noise);
         Fragment fragment = new Fragment(false, false, "", 0, ByteBuffer.wrap(noise));
         assertThat(fragment.compressed()).isSameAs(fragment);
-        Fragment small = ArchiveFixture.middle("a".repeat(1_000)); // a small commit must not wait for this
+        Fragment small = ArchiveFixture.middle("a".repeat(1_000)); // Compression must not delay a small commit.
         assertThat(small.compressed()).isSameAs(small);
     }
 

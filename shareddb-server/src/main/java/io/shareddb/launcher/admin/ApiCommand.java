@@ -47,7 +47,7 @@ abstract class ApiCommand implements Callable<Integer> {
     /** Calls the API, prints the response and returns the exit code. */
     abstract int run(ManagementClient cluster, Output output) throws InterruptedException, IOException;
 
-    /** Returns the default of {@code --output}. */
+    /** Returns the output format to use if {@code --output} is not given. */
     OutputFormat usualFormat(Terminal terminal) {
         return OutputFormat.table;
     }
@@ -68,7 +68,7 @@ abstract class ApiCommand implements Callable<Integer> {
     }
 
     private static int exitCode(ApiException answer) {
-        boolean unknown = answer.code().contains("(08"); // SQLSTATE class 08: the outcome is unknown
+        boolean unknown = answer.code().contains("(08"); // SQLSTATE class 08 means that the outcome is unknown.
         return unknown ? ExitCodes.FAILED : exitCode(answer.status());
     }
 

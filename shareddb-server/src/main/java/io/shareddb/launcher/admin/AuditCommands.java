@@ -98,7 +98,7 @@ final class AuditCommands {
         int run(ManagementClient cluster, Output output) throws InterruptedException, IOException {
             AuditChain.Result result;
             try (Reader log = file == null ? export(cluster) : Files.newBufferedReader(file)) {
-                result = AuditChain.verify(log); // locally, so that the result does not depend on the node
+                result = AuditChain.verify(log); // Verify locally, so that the result does not depend on the node.
             }
             String whole = result.entries() + " entries are intact. The hash of the last entry is " + result.hash();
             output.answer(

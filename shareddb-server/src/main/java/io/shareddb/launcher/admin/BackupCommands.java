@@ -214,7 +214,7 @@ final class BackupCommands {
             if (Files.notExists(part)) {
                 Files.move(
                         Files.createTempFile(part.toAbsolutePath().getParent(), "", ""),
-                        part); // readable only by its owner
+                        part); // A temporary file is readable only by its owner.
             }
             if (Files.size(part) < manifest.path("bytes").asLong()) {
                 try (InputStream in = cluster.stream(ApiRequest.get(path(backup) + "/file")

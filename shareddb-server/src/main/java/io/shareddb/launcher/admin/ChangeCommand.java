@@ -8,7 +8,7 @@ import io.shareddb.launcher.terminal.Output;
 import java.util.UUID;
 import picocli.CommandLine.Option;
 
-/** A command that changes the cluster or a node. It supports a dry run, and can wait for its operation. */
+/** A command that changes the cluster or a node. Supports {@code --dry-run} and {@code --wait}. */
 abstract class ChangeCommand extends ApiCommand {
     @Option(names = "--dry-run", order = 80, description = "Show the effect and any obstacles, but change nothing.")
     private boolean dryRun;
@@ -19,7 +19,7 @@ abstract class ChangeCommand extends ApiCommand {
     /** Returns the request that makes the change. */
     abstract ApiRequest request();
 
-    /** Returns the success message for {@code result}, which may be a missing node. */
+    /** Returns the success message for {@code result}, which may be a Jackson {@code MissingNode}. */
     abstract String sentence(JsonNode result);
 
     /** Runs before the request is sent. A destructive command asks for confirmation here. */
@@ -28,7 +28,7 @@ abstract class ChangeCommand extends ApiCommand {
     /** Prints the details of a dry run, after its checks. */
     void showDetails(JsonNode preview, Output output) {}
 
-    /** Whether the command returns before its operation ends, unless {@code --wait} is given. */
+    /** Returns whether the operation is long-running. If so, the command waits for it only with {@code --wait}. */
     boolean isLong() {
         return false;
     }
@@ -65,7 +65,7 @@ abstract class ChangeCommand extends ApiCommand {
         return ExitCodes.OK;
     }
 
-    /** Prints an operation that is done, and returns the exit code. */
+    /** Prints the result of a completed operation and returns the exit code. */
     int finish(JsonNode operation, ManagementClient cluster, Output output) throws InterruptedException {
         output.answer(operation, sentence(operation.path("result")));
         return ExitCodes.OK;

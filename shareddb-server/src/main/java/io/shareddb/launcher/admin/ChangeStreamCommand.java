@@ -67,7 +67,7 @@ final class ChangeStreamCommand extends ApiCommand {
     /** Prints each record once, although the node resends an interrupted transaction from its start. */
     private static final class Printer implements EventStream.Listener {
         private final Output output;
-        private long received; // records of the open transaction
+        private long received; // Both counters refer to the records of the current transaction.
         private long printed;
 
         Printer(Output output) {

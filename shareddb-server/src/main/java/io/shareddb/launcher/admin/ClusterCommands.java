@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 final class ClusterCommands {
     private ClusterCommands() {}
 
-    /** Returns the group, with {@code recover} as its last verb. */
+    /** Returns the command group, with {@code recover} as its last subcommand. */
     static CommandLine group(CommandLine recover) {
         return CommandGroup.of(
                 "cluster",
@@ -141,7 +141,7 @@ final class ClusterCommands {
             try {
                 JsonNode report = cluster.call(ApiRequest.get(PATH));
                 return print(report.path("endedAt").equals(result.path("endedAt")) ? report : result, output);
-            } catch (ApiException e) { // the details need the scope admin
+            } catch (ApiException e) { // The detailed report requires the admin scope.
                 return print(result, output);
             }
         }

@@ -25,13 +25,13 @@ public final class ClusterSummary {
 
     private ClusterSummary() {}
 
-    /** Whether the responding node knows a leader. */
+    /** Returns whether the responding node knows a leader. */
     static boolean led(JsonNode cluster) {
         return !cluster.path("leader").asText("").isEmpty()
                 && !cluster.path("leader").isNull();
     }
 
-    /** Returns the health, a table of the nodes, and the reasons for their states. */
+    /** Formats the cluster's health, a table of the nodes, and the reasons for their states. */
     public static String of(JsonNode cluster, Terminal terminal) {
         JsonNode health = cluster.path("health");
         Colour colour =

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A noun of the command line, such as {@code node}. Without a verb, it prints its help. */
+/** A group of subcommands, such as {@code node}. Prints its help if no subcommand is given. */
 @Command
 public final class CommandGroup implements Runnable {
     @Spec

@@ -10,7 +10,12 @@ final class Confirmation {
     @Option(names = "--yes", order = 82, description = "Do not ask for confirmation. Required without a terminal.")
     private boolean yes;
 
-    /** @param consequence a sentence */
+    /**
+     * Prompts the user to confirm the change, unless {@code --yes} was given.
+     *
+     * @param consequence a full sentence that describes the effect of the change
+     * @throws CommandException if the user declines or there is no terminal
+     */
     void ask(Output output, String consequence) {
         if (yes) {
             return;

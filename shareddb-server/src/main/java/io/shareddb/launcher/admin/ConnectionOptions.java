@@ -18,7 +18,10 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Selects the cluster and the credentials. Options override variables, and variables override the profile. */
+/**
+ * The options that select the cluster and the credentials. Options override environment variables, which override the
+ * profile.
+ */
 final class ConnectionOptions {
 
     @Option(
@@ -96,17 +99,20 @@ final class ConnectionOptions {
                 .toList();
     }
 
-    /** Returns the URL of the local node. In a container, commands have the same variables as the node. */
+    /** Returns the URL of the local node. In a container, a command sees the same environment variables as the node. */
     private static String localUrl(Map<String, String> variables) {
         String port = Stream.of(Setting.PREFIX + Setting.ADMIN_PORT, Setting.ADMIN_PORT.name())
                 .map(name -> variables.getOrDefault(name, "").strip())
-                .filter(value -> value.matches("[0-9]{1,5}")) // Kubernetes may set such a variable to tcp://HOST:PORT
+                .filter(value -> value.matches("[0-9]{1,5}")) // Kubernetes may set such a variable to tcp://HOST:PORT.
                 .findFirst()
                 .orElse(Setting.ADMIN_PORT.defaultText());
         return "http://127.0.0.1:" + port;
     }
 
-    /** Returns an empty string without credentials. The client then tries the local token of the node. */
+    /**
+     * Returns the authorization header value, or an empty string if no credentials are configured. In that case the
+     * client tries the node's local token.
+     */
     private String authorization(Map<String, String> variables, Profile saved, Terminal terminal) {
         if (token != null) {
             return NodeAddress.token(token);

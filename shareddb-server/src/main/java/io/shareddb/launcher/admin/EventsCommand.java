@@ -25,7 +25,7 @@ final class EventsCommand extends ApiCommand {
             Column.of("DETAIL", "/detail").as(JsonNode::asText),
             Column.of("NODE POSITIONS", "/votes").as(EventsCommand::votes));
 
-    /** Formats the last transaction of each node at a change of leader. */
+    /** Formats the last transaction of each node at the time of a leader change. */
     private static String votes(JsonNode votes) {
         List<String> known = new ArrayList<>();
         votes.forEach(vote ->
@@ -43,7 +43,7 @@ final class EventsCommand extends ApiCommand {
         JsonNode answer = cluster.call(ApiRequest.get("/v1/events"));
         List<JsonNode> events = new ArrayList<>();
         answer.path("items").forEach(events::add);
-        Collections.reverse(events); // oldest first, as in a log
+        Collections.reverse(events); // Print the oldest event first, as in a log.
         if (!follow) {
             output.list(answer, events, COLUMNS);
             return ExitCodes.OK;

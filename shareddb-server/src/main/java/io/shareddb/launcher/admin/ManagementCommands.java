@@ -10,7 +10,7 @@ public final class ManagementCommands {
     /**
      * Adds the commands to {@code shareddb}.
      *
-     * @param recover the last verb of {@code cluster}, which works on local files instead of the API
+     * @param recover the last subcommand of {@code cluster}, which works on local files instead of the API
      */
     public static void addTo(CommandLine shareddb, CommandLine recover) {
         List.of(

@@ -111,7 +111,7 @@ final class NodeCommands {
         }
     }
 
-    /** A command that changes the node that its parameter names. */
+    /** A command that changes the node given as its parameter. */
     abstract static class NodeChange extends ChangeCommand {
         @Parameters(paramLabel = "NODE", description = "The name of the node.")
         String node = "";

@@ -12,7 +12,7 @@ import io.shareddb.launcher.terminal.Terminal;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Polls an operation until it ends, also across a failover. Not thread-safe. */
+/** Polls an operation until it finishes, even across a failover. Not thread-safe. */
 final class OperationWatch {
     private static final long POLL_MILLIS = 250;
     private static final Duration SILENCE = Duration.ofSeconds(60);

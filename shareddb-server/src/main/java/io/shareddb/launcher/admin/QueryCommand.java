@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
             "  shareddb query --output csv < report.sql > report.csv"
         })
 final class QueryCommand extends ApiCommand {
-    private static final Duration FIRST_ROW = Duration.ofSeconds(10); // in addition to the statement's time limit
+    private static final Duration FIRST_ROW = Duration.ofSeconds(10); // This is added to the statement's time limit.
 
     @Parameters(arity = "0..1", paramLabel = "SQL", description = "The statement. Default: standard input.")
     private @Nullable String sql;

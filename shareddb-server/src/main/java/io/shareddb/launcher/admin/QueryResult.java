@@ -19,8 +19,10 @@ import java.util.Set;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Prints the streamed response of {@code POST /v1/query}. The response has a line with the columns, a line for each
- * row, and a final line that proves it complete. Each instance prints one response. */
+/**
+ * Prints the streamed response of {@code POST /v1/query}. The response has one line with the columns, one line per row,
+ * and a trailer line that marks it as complete. Each instance prints one response.
+ */
 final class QueryResult {
     private static final Set<ColumnForm> NUMERIC =
             EnumSet.of(ColumnForm.INTEGER, ColumnForm.DECIMAL, ColumnForm.FLOAT, ColumnForm.BIT);
@@ -58,7 +60,7 @@ final class QueryResult {
         }
     }
 
-    /** Returns the last line. */
+    /** Prints all rows and returns the trailer line. */
     private JsonNode printRows(BufferedReader lines, RowPrinter printer) throws IOException {
         while (true) {
             JsonNode line = ManagementClient.JSON.readTree(next(lines));
@@ -78,7 +80,7 @@ final class QueryResult {
         if (value.isNull()) {
             return null;
         }
-        if (value.isObject()) { // bytes that are not valid text
+        if (value.isObject()) { // The value holds bytes that are not valid text.
             return hexadecimal(value.path("base64").asText());
         }
         return form == ColumnForm.BINARY ? hexadecimal(value.asText()) : value.asText();
@@ -89,7 +91,7 @@ final class QueryResult {
                 + HexFormat.of().withUpperCase().formatHex(Base64.getDecoder().decode(base64));
     }
 
-    /** The same document as without streaming: the lines have all of its parts. */
+    /** Joins the lines into the JSON document that the API returns without streaming. */
     private void printJson(BufferedReader lines) throws IOException {
         Terminal terminal = output.terminal();
         String columns = next(lines);

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 final class StandardInput {
     private StandardInput() {}
 
-    /** Returns the whole input, decoded as UTF-8. */
+    /** Reads all input and decodes it as UTF-8. */
     static String text() throws IOException {
         return new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
     }

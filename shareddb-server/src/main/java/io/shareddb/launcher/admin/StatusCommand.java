@@ -48,7 +48,7 @@ final class StatusCommand extends ApiCommand {
             String text;
             try {
                 text = ClusterSummary.of(cluster.call(ApiRequest.get("/v1/cluster")), output.terminal());
-            } catch (ApiException | UnreachableException e) { // the node may recover
+            } catch (ApiException | UnreachableException e) { // Keep polling, because the node may recover.
                 text = String.valueOf(e.getMessage());
             }
             output.terminal().screen(text);

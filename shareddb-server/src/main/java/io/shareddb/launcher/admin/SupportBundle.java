@@ -23,16 +23,17 @@ final class SupportBundle implements AutoCloseable {
     private final ManagementClient cluster;
     private final List<String> missing = new ArrayList<>();
 
-    /** @param out closed with this */
+    /** Creates a bundle that writes to {@code out}. Closing the bundle also closes {@code out}. */
     SupportBundle(OutputStream out, ManagementClient cluster) {
         this.zip = new ZipOutputStream(out);
         this.cluster = cluster;
     }
 
     /**
-     * Adds and returns the response for {@code path}. Returns a missing node if the response is an error.
+     * Requests {@code path} and adds the response as the file {@code name}.
      *
-     * @throws UnreachableException if there is no answer
+     * @return the response, or a {@link MissingNode} if the API returned an error
+     * @throws UnreachableException if no node responds
      */
     JsonNode add(String name, String path) throws IOException, InterruptedException {
         try {

@@ -166,7 +166,9 @@ final class TransactionCommands {
         return option.isEmpty() ? null : option;
     }
 
-    /** Such as {@code shop.orders +1 ~2 -3}. */
+    /**
+     * Returns the transaction's statement if it has one, or else its row counts, such as {@code shop.orders +1 ~2 -3}.
+     */
     private static String summary(JsonNode transaction) {
         StringBuilder summary = new StringBuilder();
         for (JsonNode changed : transaction.path("tables")) {
@@ -187,7 +189,7 @@ final class TransactionCommands {
         }
     }
 
-    /** One line for each value that changed. */
+    /** Returns one table row for each column value that changed. */
     private static ArrayNode values(JsonNode changes) {
         ArrayNode values = JsonNodeFactory.instance.arrayNode();
         for (JsonNode change : changes) {
@@ -216,7 +218,7 @@ final class TransactionCommands {
                 "The cluster commits a new transaction that gives the changed rows their previous values."
             })
     static final class Undo extends ChangeCommand {
-        /** The treatment of rows that a later transaction changed. */
+        /** The action for rows that a later transaction has changed. */
         enum OnConflict {
             refuse,
             keep,

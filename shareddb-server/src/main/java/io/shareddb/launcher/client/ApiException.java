@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
-/** A node answered with an error. */
+/** Thrown when a node responds with an error. */
 public final class ApiException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -17,12 +17,16 @@ public final class ApiException extends RuntimeException {
         this.code = code;
     }
 
-    /** Reads problem details (RFC 9457); whatever else {@code body} is, the status remains. */
+    /**
+     * Parses {@code body} as problem details (RFC 9457). If the body has another format, the exception reports only the
+     * HTTP status.
+     */
     static ApiException of(int status, String body) {
         JsonNode problem;
         try {
             problem = JsonMapper.builder().build().readTree(body);
-        } catch (JsonProcessingException e) { // no node, or a proxy before it
+        // The response came from another kind of server, or from a proxy in front of the node.
+        } catch (JsonProcessingException e) {
             return new ApiException(status, "", "HTTP " + status);
         }
         String title = problem.path("title").asText();
@@ -36,7 +40,7 @@ public final class ApiException extends RuntimeException {
                         + (remedy.isEmpty() ? "" : (message.endsWith(".") ? " " : ". ") + remedy));
     }
 
-    /** The HTTP status. */
+    /** Returns the HTTP status code. */
     public int status() {
         return status;
     }

@@ -12,12 +12,13 @@ import java.util.TimerTask;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Server-sent events: from any node, and from the next one when that falls silent. One thread.
+ * Reads server-sent events from any node, and reconnects to the next node if the stream closes or times out. Not
+ * thread-safe.
  *
  * @see <a href="https://html.spec.whatwg.org/multipage/server-sent-events.html">server-sent events</a>
  */
 public final class EventStream {
-    /** Nodes send something each second. */
+    /** The idle time after which a stream is closed. A healthy node sends data every second. */
     private static final Duration SILENCE = Duration.ofSeconds(15);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -27,36 +28,45 @@ public final class EventStream {
     private String lastId;
 
     /**
-     * Of {@code GET /v1/events}. Connects when it is followed.
+     * Creates a stream of {@code GET /v1/events}. The stream does not connect until {@link #follow} is called.
      *
-     * @param lastId of the last event that is known; empty for what happens from now on
+     * @param lastId the ID of the last event received, or an empty string for new events only
      */
     public EventStream(ManagementClient client, String lastId) {
         this(client, ApiRequest.get("/v1/events"), lastId);
     }
 
-    /** The same of another {@code source}. */
+    /**
+     * Creates a stream of the events that {@code source} returns.
+     *
+     * @param lastId the ID of the last event received, or an empty string for none
+     */
     public EventStream(ManagementClient client, ApiRequest source, String lastId) {
         this.client = client;
         this.source = source;
         this.lastId = lastId;
     }
 
-    /** Gets what happens. */
+    /** Receives the events on the thread that calls {@link EventStream#follow}. */
     public interface Listener {
         /**
-         * Something happened.
+         * Handles one event.
          *
-         * @param name {@code event}, {@code operation} or {@code status}
-         * @return whether to continue
+         * @param name the event type: {@code event}, {@code operation} or {@code status}
+         * @return whether to continue reading
          */
         boolean event(String name, JsonNode data);
 
-        /** The stream broke; it is opened again. */
+        /** Called when the connection is lost, before the stream reconnects. */
         void interrupted(String reason);
     }
 
-    /** Blocks until {@code listener} has enough. Fails only if no node answers at first, or one refuses. */
+    /**
+     * Passes events to {@code listener}, and blocks until the listener returns false.
+     *
+     * @throws UnreachableException if no node responds to the first request
+     * @throws ApiException if the first request fails, or a node permanently rejects a later one
+     */
     public void follow(Listener listener) throws InterruptedException {
         boolean connected = false;
         while (true) {
@@ -80,7 +90,10 @@ public final class EventStream {
         }
     }
 
-    /** A node that is behind the one before it, or busy, may serve the stream later. */
+    /**
+     * Returns whether a retry is pointless. A node that is busy, or lags behind the previous node, may serve the stream
+     * later.
+     */
     private static boolean isFinal(ApiException answer) {
         return answer.status() < 500 && answer.status() != 409 && answer.status() != 429;
     }
@@ -90,7 +103,11 @@ public final class EventStream {
         return lastId.isEmpty() ? request : request.header("Last-Event-ID", lastId);
     }
 
-    /** False if the listener has enough, true if the stream ended. */
+    /**
+     * Reads events from one response.
+     *
+     * @return true if the stream ended, false if the listener asked to stop
+     */
     private boolean read(InputStream body, Listener listener) throws IOException {
         try (SilenceGuard guard = new SilenceGuard(body);
                 BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
@@ -105,7 +122,8 @@ public final class EventStream {
                     }
                     name = "message";
                     data.setLength(0);
-                    lastId = id; // not earlier: the stream may break within an event
+                    // Advance only after a complete event, because the stream may break in the middle of one.
+                    lastId = id;
                 } else if (line.startsWith("data:")) {
                     data.append(value(line)).append('\n');
                 } else if (line.startsWith("event:")) {
@@ -123,7 +141,7 @@ public final class EventStream {
         return value.startsWith(" ") ? value.substring(1) : value;
     }
 
-    /** Closes a stream on which nothing arrives: a machine that is gone says nothing. Thread-safe. */
+    /** Closes a stream after the read timeout, because a failed machine does not close its connections. Thread-safe. */
     private static final class SilenceGuard implements AutoCloseable {
         private final Timer timer = new Timer("silence", true);
         private volatile long heardNanos = System.nanoTime();
@@ -136,7 +154,7 @@ public final class EventStream {
                         try {
                             stream.close();
                         } catch (IOException e) {
-                            // it is closed all the same, and who reads it hears of it
+                            // The stream is closed anyway, and the reader will notice.
                         }
                     }
                 }

@@ -28,14 +28,14 @@ import javax.net.ssl.SSLException;
 public final class ManagementClient {
     private static final Duration CONNECT = Duration.ofSeconds(3);
 
-    /** Exact: no number is rounded on its way from server to output. */
+    /** The JSON mapper. Reads floating-point numbers as {@code BigDecimal}, so that the output is never rounded. */
     public static final JsonMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .build();
 
     private final List<NodeAddress> nodes;
     private final HttpClient http;
-    private volatile int current; // of nodes; the one that answered last
+    private volatile int current; // The index of the node that responded last.
 
     /**
      * Creates a client, which connects at the first request.
@@ -52,10 +52,11 @@ public final class ManagementClient {
     }
 
     /**
-     * The answer; a missing node if it has no body.
+     * Sends {@code request} and parses the response as JSON.
      *
-     * @throws ApiException if it is an error
-     * @throws UnreachableException if there is none
+     * @return the response body, or a {@code MissingNode} if the body is empty
+     * @throws ApiException if the node responds with an error
+     * @throws UnreachableException if no node responds, or the response is not JSON
      */
     public JsonNode call(ApiRequest request) throws InterruptedException {
         HttpResponse<String> answer = send(request, BodyHandlers.ofString(StandardCharsets.UTF_8));
@@ -71,7 +72,12 @@ public final class ManagementClient {
         }
     }
 
-    /** The same as bytes while they arrive; the caller closes it. */
+    /**
+     * Sends {@code request} and returns the response body as a stream, which the caller must close.
+     *
+     * @throws ApiException if the node responds with an error
+     * @throws UnreachableException if no node responds
+     */
     public InputStream stream(ApiRequest request) throws InterruptedException, IOException {
         HttpResponse<InputStream> answer = send(request, BodyHandlers.ofInputStream());
         if (answer.statusCode() >= 300) {
@@ -82,7 +88,7 @@ public final class ManagementClient {
         return answer.body();
     }
 
-    /** The next request tries another node first. */
+    /** Makes the next request start with the next node in the list. */
     void preferNextNode() {
         int failed = current;
         current = (failed + 1) % nodes.size();

@@ -9,8 +9,8 @@ import java.util.Set;
 /**
  * The URL of a node, and the credentials for it.
  *
- * @param url without a slash at the end
- * @param authorization value of that header; empty for none; never logged
+ * @param url the base URL; trailing slashes are removed
+ * @param authorization the value of the {@code Authorization} header, or an empty string for none; never logged
  */
 public record NodeAddress(String url, String authorization) {
     private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "localhost", "[::1]");

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A file that says how a cluster is reached, as Java properties: {@code url}, {@code ca}, and {@code token} or
- * {@code user} and {@code password}. Immutable.
+ * The connection options from a Java properties file: {@code url}, {@code ca}, and either {@code token} or {@code user}
+ * and {@code password}. Immutable.
  *
- * @param values by key; never logged
+ * @param values the options by key; never logged
  */
 public record Profile(Map<String, String> values) {
     private static final Set<String> KEYS = new TreeSet<>(Set.of("url", "ca", "token", "user", "password"));
@@ -29,9 +29,10 @@ public record Profile(Map<String, String> values) {
     }
 
     /**
-     * Reads {@code file}.
+     * Reads a profile from {@code file}.
      *
-     * @throws IllegalArgumentException naming what is wrong in it
+     * @throws IllegalArgumentException if the file has an unknown key, or contains credentials and is readable by other
+     *     users
      */
     public static Profile read(Path file) throws IOException {
         Properties properties = new Properties();
@@ -61,7 +62,7 @@ public record Profile(Map<String, String> values) {
                 || permissions.contains(PosixFilePermission.OTHERS_READ);
     }
 
-    /** Empty if it is not there or blank. */
+    /** Returns the value of {@code key}, or empty if the key is absent or its value is empty. */
     public Optional<String> value(String key) {
         return Optional.ofNullable(values.get(key)).filter(text -> !text.isEmpty());
     }

@@ -31,9 +31,9 @@ public final class TrustedCertificates extends X509ExtendedTrustManager {
     }
 
     /**
-     * Trusts what is in {@code file}.
+     * Returns a TLS context that trusts the certificates in {@code file}.
      *
-     * @throws IOException if it holds no certificate
+     * @throws IOException if the file cannot be read or contains no certificate
      */
     public static SSLContext read(Path file) throws IOException {
         try (InputStream pem = Files.newInputStream(file)) {
@@ -75,7 +75,8 @@ public final class TrustedCertificates extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        authorities.checkServerTrusted(chain, type); // without a host name, so without exceptions
+        // No host name is checked here, so a node's own certificate needs no special case.
+        authorities.checkServerTrusted(chain, type);
     }
 
     @Override

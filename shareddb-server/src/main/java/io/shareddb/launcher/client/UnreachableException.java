@@ -1,6 +1,6 @@
 package io.shareddb.launcher.client;
 
-/** No node answered. */
+/** Thrown when no node responds to a request. */
 public final class UnreachableException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -11,7 +11,7 @@ public final class UnreachableException extends RuntimeException {
         this.sent = sent;
     }
 
-    /** Whether a node may have got the request: a change may still happen. */
+    /** Returns whether a node may have received the request, in which case a change may still take effect. */
     public boolean sent() {
         return sent;
     }

@@ -1,6 +1,6 @@
 /**
- * A client of the management API: any of several nodes, a login, errors as fields, streams of events. Knows nothing of
- * the command line. Start at {@link io.shareddb.launcher.client.ManagementClient}.
+ * A client for the management API, with failover between nodes, authentication, structured errors and event streams.
+ * This package does not depend on the command line. Start at {@link io.shareddb.launcher.client.ManagementClient}.
  */
 @NullMarked
 package io.shareddb.launcher.client;

@@ -6,8 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table as the {@code mariadb} client draws it; values of several lines stay in their column. The first rows decide
- * how wide the columns are, so that large results take no memory. One thread.
+ * Prints a table in the style of the {@code mariadb} client. A multi-line value stays within its column.
+ *
+ * <p>The column widths are computed from the first 1,000 rows, so that a large result is not held in memory. Not
+ * thread-safe.
  */
 public final class BoxTable implements RowPrinter {
     private static final int SAMPLE = 1000;
@@ -20,9 +22,9 @@ public final class BoxTable implements RowPrinter {
     private boolean begun;
 
     /**
-     * Prints to {@code out}.
+     * Creates a table that prints to {@code out}.
      *
-     * @param numeric whether that column is aligned to the right
+     * @param numeric for each column, whether it is right-aligned
      */
     public BoxTable(PrintWriter out, List<String> headings, List<Boolean> numeric) {
         this.out = out;

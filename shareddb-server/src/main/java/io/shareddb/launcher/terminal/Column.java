@@ -5,33 +5,34 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A column of a list that the API answers.
+ * A column for printing a list that the API returns.
  *
- * @param heading for people
- * @param path of the field in an item, for example {@code /engine/version}; programs see it as the name of the column
- * @param text what people see; programs see the value itself
+ * @param heading the heading in the table format
+ * @param path the JSON pointer to the field within an item, for example {@code /engine/version}; CSV and TSV derive the
+ *     column name from it
+ * @param text formats the value for the table format; the other formats print the raw value
  */
 public record Column(String heading, String path, Function<JsonNode, String> text) {
     private static final int WIDEST = 80;
 
-    /** Shows the value as it is, cut where it is long. */
+    /** Returns a column that shows the value on one line, truncated to 80 characters. */
     public static Column of(String heading, String path) {
         return new Column(heading, path, Column::shortened);
     }
 
-    /** The same, shown in another way to people. */
+    /** Returns a copy that formats its values with {@code figure} in the table format. */
     public Column as(Function<JsonNode, String> figure) {
         return new Column(heading, path, figure);
     }
 
-    /** The field of {@code item} for programs; null if it has none. */
+    /** Returns the raw value of this column in {@code item}, or null if the item has none. */
     @Nullable
     String value(JsonNode item) {
         JsonNode value = item.at(path);
         return value.isMissingNode() || value.isNull() ? null : value.isValueNode() ? value.asText() : value.toString();
     }
 
-    /** The same for people. */
+    /** Returns the formatted value of this column in {@code item}, or an empty string if the item has none. */
     String cell(JsonNode item) {
         JsonNode value = item.at(path);
         return value.isMissingNode() || value.isNull() ? "" : TextWidth.printable(text.apply(value));

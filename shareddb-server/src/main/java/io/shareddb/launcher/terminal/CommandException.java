@@ -1,13 +1,13 @@
 package io.shareddb.launcher.terminal;
 
-/** Ends the command with a message for people and an exit code; no stack trace is shown. */
+/** Terminates a command with an error message and an exit code. No stack trace is printed. */
 public final class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final int exitCode;
 
     /**
-     * An end with {@code message}.
+     * Creates an exception with a message for the user.
      *
      * @param exitCode one of {@link ExitCodes}
      */

@@ -9,14 +9,14 @@ import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
 
-/** Values of the API as people read them. Stateless. */
+/** Formats API values in human-readable form. Stateless. */
 public final class Figures {
     private static final String[] UNITS = {"B", "KB", "MB", "GB", "TB", "PB"};
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
 
     private Figures() {}
 
-    /** Bytes: {@code 171.3 GB}. */
+    /** Formats a byte count in decimal units, such as {@code 171.3 GB}. */
     public static String bytes(JsonNode bytes) {
         double value = bytes.asDouble();
         int unit = 0;
@@ -27,7 +27,7 @@ public final class Figures {
         return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", value, UNITS[unit]);
     }
 
-    /** Seconds: {@code 0.4s}, {@code 5m12s}, {@code 3h20m}. */
+    /** Formats a number of seconds, such as {@code 0.4s}, {@code 5m12s} or {@code 3h20m}. */
     public static String seconds(JsonNode seconds) {
         return seconds(seconds.asDouble());
     }
@@ -45,23 +45,28 @@ public final class Figures {
                 : duration.toDays() + "d" + duration.toHoursPart() + "h";
     }
 
-    /** Milliseconds: {@code 3.9ms}, then as {@link #seconds}. */
+    /**
+     * Formats a number of milliseconds, such as {@code 3.9ms}. A value of one second or more is formatted as by
+     * {@link #seconds(JsonNode)}.
+     */
     public static String millis(JsonNode millis) {
         double value = millis.asDouble();
         return value < 1000 ? String.format(Locale.ROOT, "%.1fms", value) : seconds(value / 1000);
     }
 
-    /** A time in UTC, in the time zone of who reads it. */
+    /** Formats a UTC timestamp in the system's time zone. */
     public static String time(JsonNode time) {
         return TIME.format(Instant.parse(time.asText()).atZone(ZoneId.systemDefault()));
     }
 
-    /** {@code yes} or {@code no}. */
+    /** Formats a boolean as {@code yes} or {@code no}. */
     public static String yes(JsonNode value) {
         return value.asBoolean() ? "yes" : "no";
     }
 
-    /** A time as {@link #time} prints it, in ISO 8601; any other text as it is. */
+    /**
+     * Converts a local time in the format of {@link #time} to an ISO 8601 instant. Returns any other text unchanged.
+     */
     public static String withZone(String text) {
         try {
             return LocalDateTime.parse(text, TIME)

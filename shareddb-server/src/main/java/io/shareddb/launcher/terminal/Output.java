@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Prints what the API answers, in the format that was asked for. One thread. */
+/** Prints API responses in the selected output format. Not thread-safe. */
 public final class Output {
     private final OutputFormat format;
     private final Terminal terminal;
@@ -21,17 +21,21 @@ public final class Output {
         return terminal;
     }
 
-    /** Whether people read the answer: then it may have more than one part. */
+    /** Returns whether the format is the human-readable table, which may have several sections. */
     public boolean forPeople() {
         return format == OutputFormat.table;
     }
 
-    /** Whether programs read all of the answer. */
+    /** Returns whether the format is JSON, which prints the complete response. */
     public boolean json() {
         return format == OutputFormat.json;
     }
 
-    /** Prints rows of a database; not for {@link #json}. {@code numeric}: which columns are aligned to the right. */
+    /**
+     * Returns a printer for the rows of a query result. Must not be used with the JSON format.
+     *
+     * @param numeric for each column, whether it is right-aligned
+     */
     public RowPrinter rows(List<String> names, List<Boolean> numeric) {
         if (forPeople()) {
             return new BoxTable(terminal.out(), names, numeric);
@@ -41,7 +45,7 @@ public final class Output {
         return rows;
     }
 
-    /** An answer with one thing to say; programs get all of it. */
+    /** Prints the complete response in the JSON format, or {@code sentence} in any other format. */
     public void answer(JsonNode answer, String sentence) {
         if (format == OutputFormat.json) {
             terminal.print(answer.isMissingNode() ? "{}" : answer.toPrettyString());
@@ -50,7 +54,7 @@ public final class Output {
         }
     }
 
-    /** Everything about one thing, a field a line. */
+    /** Prints the scalar fields of an object and its nested objects, one per line. */
     public void fields(JsonNode answer) {
         List<JsonNode> fields = new ArrayList<>();
         flatten("", answer, fields);
@@ -71,14 +75,14 @@ public final class Output {
         });
     }
 
-    /** More of an answer, for people; nothing if there are no items. */
+    /** Prints an additional table. Does nothing if {@code items} is empty or the format is not human-readable. */
     public void section(JsonNode items, List<Column> columns) {
         if (forPeople() && !items.isEmpty()) {
             terminal.print(System.lineSeparator() + TextTable.of(items, columns));
         }
     }
 
-    /** One of many that come one after the other, without an end. */
+    /** Prints one item of an unbounded stream, without headings. */
     public void line(JsonNode item, List<Column> columns) {
         switch (format) {
             case json -> terminal.print(item.toString());
@@ -106,10 +110,10 @@ public final class Output {
     }
 
     /**
-     * A list.
+     * Prints a list of items.
      *
-     * @param answer that has it; printed as JSON
-     * @param items the rows
+     * @param answer the complete response, which the JSON format prints
+     * @param items the rows, which the other formats print
      */
     public void list(JsonNode answer, Iterable<JsonNode> items, List<Column> columns) {
         switch (format) {

@@ -1,13 +1,13 @@
 package io.shareddb.launcher.terminal;
 
-/** How an answer is printed; the names are those of {@code --output}. */
+/** The output format of a command. The constant names are the values of {@code --output}. */
 public enum OutputFormat {
-    /** For people. */
+    /** A human-readable table. */
     table,
-    /** As the API answers. */
+    /** The JSON response of the API. */
     json,
-    /** RFC 4180 with a heading. */
+    /** Comma-separated values (RFC 4180) with a header row. */
     csv,
-    /** As {@code mariadb --batch} prints it. */
+    /** Tab-separated values, as printed by {@code mariadb --batch}. */
     tsv
 }

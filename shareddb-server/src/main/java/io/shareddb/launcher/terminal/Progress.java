@@ -1,6 +1,9 @@
 package io.shareddb.launcher.terminal;
 
-/** How far something long is: one line that changes on a terminal, a line for each step elsewhere. One thread. */
+/**
+ * Shows the progress of a long operation. On a terminal, this class redraws a progress bar. Otherwise, it prints one
+ * line per step. Not thread-safe.
+ */
 public final class Progress {
     private static final int WIDTH = 30;
 
@@ -12,11 +15,11 @@ public final class Progress {
     }
 
     /**
-     * Shows it.
+     * Updates the display.
      *
      * @param percent 0 to 100; negative if unknown
-     * @param step what is done now
-     * @param secondsLeft negative if unknown
+     * @param step the description of the current step
+     * @param secondsLeft the estimated remaining time; negative if unknown
      */
     public void show(int percent, String step, double secondsLeft) {
         String known = percent < 0 ? "" : percent + "% ";
@@ -30,7 +33,7 @@ public final class Progress {
         shown = step;
     }
 
-    /** Makes room for the result. */
+    /** Erases the progress bar, so that the result can be printed. */
     public void end() {
         if (terminal.watched() && !shown.isEmpty()) {
             terminal.overwrite("");

@@ -3,9 +3,13 @@ package io.shareddb.launcher.terminal;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Prints rows as they come. One thread; {@link #close} prints what is left and leaves the writer open. */
+/** Prints rows as they arrive. {@link #close} prints any buffered rows and leaves the writer open. Not thread-safe. */
 public interface RowPrinter extends AutoCloseable {
-    /** The next row, as many cells as there are headings; null is SQL's. */
+    /**
+     * Prints or buffers the next row.
+     *
+     * @param cells one cell per heading; null stands for SQL {@code NULL}
+     */
     void row(List<@Nullable String> cells);
 
     @Override

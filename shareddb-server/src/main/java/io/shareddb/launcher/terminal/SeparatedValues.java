@@ -6,7 +6,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One row a line, the first one for the headings. One thread. */
+/** Prints CSV or TSV, one row per line. The caller passes the headings as the first row. Not thread-safe. */
 public final class SeparatedValues implements RowPrinter {
     private final PrintWriter out;
     private final String separator;
@@ -18,12 +18,12 @@ public final class SeparatedValues implements RowPrinter {
         this.quoting = quoting;
     }
 
-    /** With commas; NULL is nothing, the empty string a pair of quotes. */
+    /** Returns a CSV printer. {@code NULL} is printed as an empty field, and the empty string as a pair of quotes. */
     public static RowPrinter csv(PrintWriter out) {
         return new SeparatedValues(out, ",", SeparatedValues::quoted);
     }
 
-    /** With tabs, as {@code mariadb --batch} does. */
+    /** Returns a TSV printer with the format of {@code mariadb --batch}. */
     public static RowPrinter tsv(PrintWriter out) {
         return new SeparatedValues(out, "\t", SeparatedValues::escaped);
     }

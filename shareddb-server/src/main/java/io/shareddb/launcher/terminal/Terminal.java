@@ -9,9 +9,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Where a command writes, and whether people sit there. Thread-safe: a line at a time. */
+/**
+ * The standard streams of a command, and whether each one is a terminal. Thread-safe: each line is written atomically.
+ */
 public final class Terminal {
-    /** The property in which the start script lists the descriptors (0, 1, 2) that are terminals. */
+    /** The system property in which the start script lists the file descriptors (0, 1, 2) that are terminals. */
     private static final String DESCRIPTORS = "shareddb.terminal";
 
     private final PrintWriter out;
@@ -27,7 +29,8 @@ public final class Terminal {
     }
 
     @SuppressWarnings(
-            "SystemConsoleNull") // the start script tells what is a terminal; this is for other starts, on JDK 17
+            // The start script detects terminals. This check is the fallback for other launches, and works on JDK 17.
+            "SystemConsoleNull")
     public static Terminal of(CommandSpec command) {
         String all = System.console() == null ? "" : "012";
         return new Terminal(
@@ -48,7 +51,7 @@ public final class Terminal {
         return console().map(console -> console.readLine("%s", question));
     }
 
-    /** The same, unseen. */
+    /** Prompts for a password without echoing it. Returns empty without a terminal. */
     public Optional<String> password(String question) {
         return console().map(console -> console.readPassword("%s", question)).map(String::new);
     }
@@ -57,17 +60,17 @@ public final class Terminal {
         return descriptors.contains("0") ? Optional.ofNullable(System.console()) : Optional.empty();
     }
 
-    /** Whether people type what the command reads. */
+    /** Returns whether standard input is a terminal. */
     public boolean typed() {
         return descriptors.contains("0");
     }
 
-    /** Whether people read what it prints, rather than a file or a program. */
+    /** Returns whether standard output is a terminal, rather than a file or a pipe. */
     public boolean read() {
         return descriptors.contains("1");
     }
 
-    /** Whether standard error is a terminal, on which a line can be overwritten. */
+    /** Returns whether standard error is a terminal, on which a line can be overwritten. */
     public boolean watched() {
         return descriptors.contains("2");
     }
@@ -76,7 +79,7 @@ public final class Terminal {
         return out;
     }
 
-    /** Whether the reader has closed the output, as with {@code | head}. */
+    /** Returns whether the reader has closed standard output, as with {@code | head}. */
     public boolean closed() {
         return out.checkError();
     }
@@ -86,9 +89,9 @@ public final class Terminal {
         out.flush();
     }
 
-    /** Shows {@code text} in place of the previous text, or appends it without a terminal. */
+    /** Replaces the screen contents with {@code text}. Without a terminal, appends the text with a timestamp. */
     public synchronized void screen(String text) {
-        if (read()) { // home; each line up to its end, then the rest
+        if (read()) { // Move the cursor home, erase the rest of each line, and then erase the rest of the screen.
             String lines = text.replace(System.lineSeparator(), "\u001b[K" + System.lineSeparator());
             out.print("\u001b[H" + lines + "\u001b[K" + System.lineSeparator() + "\u001b[J");
             out.flush();
@@ -97,30 +100,33 @@ public final class Terminal {
         }
     }
 
-    /** A line that begins with the time of day: something happened. */
+    /** Prints {@code text} after the current time of day. */
     public void event(String text) {
         LocalTime now = LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
         print(DateTimeFormatter.ISO_LOCAL_TIME.format(now) + " " + text);
     }
 
-    /** For people, beside what the command answers. */
+    /** Prints a message for the user to standard error. */
     public synchronized void message(String text) {
         err.println(text);
         err.flush();
     }
 
-    /** Writes over the last line of messages. */
+    /** Overwrites the current line of standard error. */
     synchronized void overwrite(String text) {
         err.print("\r\u001b[K" + text);
         err.flush();
     }
 
-    /** {@code text} in a colour where that can be seen. */
+    /**
+     * Returns {@code text} with ANSI colour codes, or unchanged if colours are disabled or the output is not a
+     * terminal.
+     */
     public String colour(Colour colour, String text) {
         return colours && read() ? "\u001b[" + colour.code + "m" + text + "\u001b[0m" : text;
     }
 
-    /** The colours, by meaning. */
+    /** The text styles, named by purpose. */
     public enum Colour {
         GOOD("32"),
         WARNING("33"),

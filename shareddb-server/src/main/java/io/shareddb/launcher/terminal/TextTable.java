@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Columns under headings, as wide as their widest cell. One thread. */
+/** A plain text table in which each column is as wide as its widest cell. Not thread-safe. */
 public final class TextTable {
     private final List<List<String>> rows = new ArrayList<>();
 
@@ -16,7 +16,7 @@ public final class TextTable {
         this(List.of(headings));
     }
 
-    /** One row for each of {@code items}. */
+    /** Renders a table with one row for each of {@code items}. */
     public static String of(Iterable<JsonNode> items, List<Column> columns) {
         TextTable table = new TextTable(columns.stream().map(Column::heading).toList());
         items.forEach(item ->

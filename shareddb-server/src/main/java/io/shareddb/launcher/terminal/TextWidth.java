@@ -1,10 +1,13 @@
 package io.shareddb.launcher.terminal;
 
-/** How text looks on a terminal. Stateless. */
+/** Measures, pads and sanitizes text for a terminal. Stateless. */
 final class TextWidth {
     private TextWidth() {}
 
-    /** In columns: letters of East Asian scripts and pictures take two, accents none. */
+    /**
+     * Returns the display width in columns. East Asian characters and emoji take two columns, and combining marks take
+     * none.
+     */
     static int of(String text) {
         return text.codePoints().map(TextWidth::of).sum();
     }
@@ -28,7 +31,7 @@ final class TextWidth {
         return wide ? 2 : 1;
     }
 
-    /** {@code text} without what would control the terminal; ends of lines stay. */
+    /** Replaces tabs with spaces, and other control characters except line feeds with {@code ?}. */
     static String printable(String text) {
         if (text.chars().noneMatch(c -> c != '\n' && Character.isISOControl(c))) {
             return text;
@@ -40,7 +43,11 @@ final class TextWidth {
         return clean.toString();
     }
 
-    /** {@code text} with blanks up to {@code width}, before it for numbers. */
+    /**
+     * Pads {@code text} with spaces to {@code width} columns.
+     *
+     * @param right whether to right-align the text, as for numbers
+     */
     static String pad(String text, int width, boolean right) {
         String blanks = " ".repeat(Math.max(0, width - of(text)));
         return right ? blanks + text : text + blanks;

@@ -1,6 +1,6 @@
 /**
- * The output of the commands: tables, CSV, JSON, progress, exit codes. Knows neither clusters nor
- * HTTP. Start at {@link io.shareddb.launcher.terminal.Output}.
+ * The output of the commands: tables, CSV, JSON, progress and exit codes. This package depends on neither the cluster
+ * nor HTTP. Start at {@link io.shareddb.launcher.terminal.Output}.
  */
 @NullMarked
 package io.shareddb.launcher.terminal;

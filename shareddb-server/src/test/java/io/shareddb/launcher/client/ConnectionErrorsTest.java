@@ -9,7 +9,7 @@ import java.security.cert.CertificateException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
-/** The exceptions have the shapes that the HTTP client of the JDK throws. */
+/** Uses the same exception chains that the JDK's HTTP client throws. */
 class ConnectionErrorsTest {
     private static String describe(IOException failure, Exception cause) {
         failure.initCause(cause);

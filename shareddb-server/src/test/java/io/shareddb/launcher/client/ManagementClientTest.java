@@ -40,7 +40,7 @@ class ManagementClientTest {
     }
 
     @Test
-    @SuppressWarnings("try") // closed early, so that nobody answers there any more
+    @SuppressWarnings("try") // The test closes the socket early, so that later connections are refused.
     void changeIsNotSentAgainAfterANodeMayHaveGotIt() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 RecordedApi api = new RecordedApi().on("GET /v1/cluster", 200, "{}")) {
@@ -59,7 +59,7 @@ class ManagementClientTest {
         }
     }
 
-    /** Takes each request, and goes. */
+    /** Accepts each connection, reads one byte, and closes the connection without a response. */
     private static void hangUp(ServerSocket server) {
         while (!server.isClosed()) {
             try (Socket client = server.accept()) {

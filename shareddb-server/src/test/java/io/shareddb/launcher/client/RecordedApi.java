@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Answers of a node's management API, and what it was asked. Thread-safe. */
+/** A stub of the management API that returns canned responses and records the requests. Thread-safe. */
 public final class RecordedApi implements AutoCloseable {
     private final HttpServer server;
     private final Map<String, Deque<Answer>> answers = new ConcurrentHashMap<>();
@@ -21,7 +21,11 @@ public final class RecordedApi implements AutoCloseable {
 
     private record Answer(int status, String body) {}
 
-    /** A request: {@code GET /v1/cluster}, its body, and one of its headers. */
+    /**
+     * A received request.
+     *
+     * @param request the method and URI, such as {@code GET /v1/cluster}
+     */
     public record Asked(String request, String body, String authorization, String lastEventId) {}
 
     public RecordedApi() throws IOException {
@@ -30,7 +34,7 @@ public final class RecordedApi implements AutoCloseable {
         server.start();
     }
 
-    /** The next answer to {@code request}; the last one counts for all further ones. */
+    /** Queues a response for {@code request}. The last queued response is repeated for all further requests. */
     public RecordedApi on(String request, int status, String body) {
         answers.computeIfAbsent(request, first -> new ArrayDeque<>()).add(new Answer(status, body));
         return this;
@@ -63,7 +67,7 @@ public final class RecordedApi implements AutoCloseable {
         return asked;
     }
 
-    /** The same as texts like {@code GET /v1/cluster}. */
+    /** Returns the method and URI of each received request, such as {@code GET /v1/cluster}. */
     public List<String> requests() {
         return asked.stream().map(Asked::request).toList();
     }

@@ -9,13 +9,16 @@ import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** From an engine's position to a sequence number and a lag, remembering the last answer. One thread; reads files. */
+/**
+ * Converts an engine's position to a sequence number and a lag, and caches the last result. Reads archive files. Not
+ * thread-safe.
+ */
 public final class AppliedSeq {
     /**
-     * How far an engine is.
+     * The replication progress of an engine.
      *
-     * @param seq the last transaction that it holds
-     * @param lagSeconds how long the next one has been waiting; 0 when there is none
+     * @param seq the sequence number of the last transaction that the engine holds
+     * @param lagSeconds how long the next transaction has been waiting, or 0 if there is none
      */
     public record Progress(long seq, double lagSeconds) {
         static final Progress NONE = new Progress(0, 0);
@@ -24,14 +27,17 @@ public final class AppliedSeq {
     private final TransactionArchive archive;
     private @Nullable String lastPosition;
     private long lastSeq;
-    private long waitingSeq; // the transaction whose time stamp is remembered
+    private long waitingSeq; // The transaction whose timestamp is cached.
     private long waitingSinceMillis;
 
     AppliedSeq(TransactionArchive archive) {
         this.archive = archive;
     }
 
-    /** Where {@code position} is now; keeps the last known number where the history does not have it. */
+    /**
+     * Returns the progress at {@code position}. If the history does not contain that position, the result has the last
+     * known sequence number.
+     */
     Progress of(EnginePosition position, long nowMillis) throws InterruptedException {
         Committed committed = archive.committed();
         if (position.equals(committed.position())) {
@@ -58,7 +64,7 @@ public final class AppliedSeq {
             try (TransactionCursor cursor = archive.read(next)) {
                 TransactionRecord record = cursor.next(Duration.ZERO);
                 waitingSinceMillis = record == null ? committed.timestampMillis() : record.timestampMillis();
-            } catch (IllegalStateException e) { // dropped by retention
+            } catch (IllegalStateException e) { // Retention has dropped the transaction.
                 waitingSinceMillis = committed.timestampMillis();
             }
             waitingSeq = next;

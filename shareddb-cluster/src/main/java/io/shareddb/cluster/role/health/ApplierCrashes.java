@@ -4,12 +4,11 @@ import io.shareddb.cluster.role.loop.BackOff;
 import io.shareddb.cluster.role.loop.RoleExecutor;
 import java.time.Duration;
 
-/**
- * Finds out whether the engine's process ends whenever it applies a certain transaction, and keeps it from doing that
- * too often. Role thread only.
- */
+/** Detects a transaction that crashes the engine whenever it is applied, and delays the retries. Role thread only. */
 public final class ApplierCrashes {
-    /** So many in a row, and only a copy that has the transaction behind it helps. */
+    /**
+     * After this many consecutive crashes, only a snapshot that already contains the transaction can repair the node.
+     */
     private static final int PATIENCE = 3;
 
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
@@ -25,11 +24,11 @@ public final class ApplierCrashes {
     }
 
     /**
-     * The engine is about to follow.
+     * Records that the engine is about to start following.
      *
-     * @param seq what it applies first
-     * @param endingsSoFar how often its process has ended by itself
-     * @return whether it has ended once more without having got beyond {@code seq}
+     * @param seq the first transaction that the engine will apply
+     * @param endingsSoFar the total number of crashes of the engine process
+     * @return whether the engine has crashed again without getting past {@code seq}
      */
     public boolean isAnother(long seq, int endingsSoFar) {
         boolean ended = endingsSoFar != endings;
@@ -56,12 +55,12 @@ public final class ApplierCrashes {
         return times >= PATIENCE;
     }
 
-    /** Whether it may try once more; if not, {@code wake} runs when it may. */
+    /** Returns whether the next attempt may start. Otherwise schedules {@code wake} for the time when it may. */
     public boolean due(Runnable wake) {
         return pauses.due(wake);
     }
 
-    /** Its content is another one now. */
+    /** Resets the count after the engine's data was replaced. */
     public void forget() {
         nextSeq = -1;
         times = 0;

@@ -6,15 +6,17 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Counts how an engine's process fails, to tell data that are broken from trouble that passes. Role thread only. */
+/** Counts the failures of the engine process to distinguish corrupt data from transient problems. Role thread only. */
 public final class EngineFailures {
-    /** Starts in a row in which the program ended or did not answer. */
+    /** The limit for consecutive starts in which the engine exited or did not respond. */
     private static final int FAILED_STARTS = 5;
 
-    /** Lives in a row that ended by themselves, each before {@link #SHORT_LIFE}. */
+    /** The limit for consecutive crashes that each occurred within {@link #SHORT_LIFE} of the start. */
     private static final int SHORT_LIVES = 5;
 
-    /** The same where each ended while it executed something for a client, which is likely to be the reason. */
+    /**
+     * The limit for early crashes during a client statement. It is higher because the statement is the likely cause.
+     */
     private static final int LIVES_WITH_CLIENTS = 20;
 
     private static final Duration SHORT_LIFE = Duration.ofSeconds(30);
@@ -35,7 +37,10 @@ public final class EngineFailures {
         startedNanos = thread.nanoTime();
     }
 
-    /** A taken port, a folder that is not ours: that says nothing about the data. */
+    /**
+     * Records a failed start. Failures that do not indicate corrupt data, such as a port in use or a foreign data
+     * directory, are ignored.
+     */
     public void doesNotStart(@Nullable Throwable failure) {
         if (failure instanceof BrokenEngineException) {
             failedStarts++;
@@ -44,9 +49,10 @@ public final class EngineFailures {
     }
 
     /**
-     * It ended by itself.
+     * Records a crash of the engine process.
      *
-     * @param underClients while it executed statements of clients
+     * @param how a description of the exit
+     * @param underClients whether the engine was executing client statements
      */
     public void ended(String how, boolean underClients) {
         if (thread.nanoTime() - startedNanos >= SHORT_LIFE.toNanos()) {
@@ -60,14 +66,14 @@ public final class EngineFailures {
         last = how;
     }
 
-    /** Its data are other ones now. */
+    /** Resets the counts after the engine's data was replaced. */
     public void replaced() {
         failedStarts = 0;
         shortLives = 0;
         shortLivesWithClients = 0;
     }
 
-    /** Why the data are taken for broken; empty while they are not. */
+    /** Returns the reason why the data is considered corrupt, or empty if it is not. */
     public Optional<String> verdict() {
         if (failedStarts >= FAILED_STARTS) {
             return Optional.of("the engine failed to start on its data " + failedStarts + " times: " + last);

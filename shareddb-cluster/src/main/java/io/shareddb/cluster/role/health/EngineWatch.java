@@ -14,16 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the engine now and then: how far it is, whether its applier runs, whether it answers at all. Role thread
- * only, but for {@link #progress}; the questions are asked on another thread.
+ * Polls the engine for its progress, the state of its applier and its responsiveness. Role thread only, except for
+ * {@link #progress()}. The queries run on another thread.
  */
 public final class EngineWatch {
     private static final Logger log = LoggerFactory.getLogger(EngineWatch.class);
 
-    /** Looks without an error after which an applier that does not run is taken for stopped. */
+    /** An applier that is not running and reports no error is considered stopped after this many polls. */
     private static final int MISSED_LOOKS = 10;
 
-    /** An applier that has work and finishes no transaction for so long is stalled. */
+    /** An applier is considered stalled if it has pending work and finishes no transaction for this long. */
     public static final Duration STALL = Duration.ofSeconds(15);
 
     private record Seen(EngineState state, Progress progress) {}
@@ -34,12 +34,12 @@ public final class EngineWatch {
     private volatile Progress progress = Progress.NONE;
     private boolean asking;
     private OptionalLong unansweredSinceNanos = OptionalLong.empty();
-    private int followed; // counts; what was seen of an earlier follow does not count
+    private int followed; // Incremented on each applier start, to discard stale poll results.
     private int idleLooks;
     private @Nullable String stopped;
-    private long advancedNanos; // when the applier last had no work, or had finished some
+    private long advancedNanos; // The last time that the applier was idle or made progress.
     private boolean stalled;
-    private Optional<String> originated = Optional.empty(); // the engine's own last transaction; "" for none
+    private Optional<String> originated = Optional.empty(); // The last local transaction, or "" for none.
     private boolean errant;
 
     public EngineWatch(RoleExecutor thread, TransactionArchive archive) {
@@ -48,17 +48,20 @@ public final class EngineWatch {
         this.appliedSeq = new AppliedSeq(archive);
     }
 
-    /** How far this process was at the last look, {@link Progress#NONE} before the first; thread-safe. */
+    /**
+     * Returns the engine's progress at the last poll, or {@link Progress#NONE} before the first poll of this engine
+     * process. Thread-safe.
+     */
     public Progress progress() {
         return progress;
     }
 
-    /** Why its applier stopped; null while it runs. */
+    /** Returns the reason why the applier stopped, or null while it runs. */
     public @Nullable String stopped() {
         return stopped;
     }
 
-    /** It was just told to follow. */
+    /** Records that the engine has just started to follow. */
     public void follows() {
         followed++;
         idleLooks = 0;
@@ -69,13 +72,13 @@ public final class EngineWatch {
         errant = false;
     }
 
-    /** The engine was told to follow while {@code state} described it. Any later transaction of its own is errant. */
+    /** Records that the engine has just started to follow from {@code state}. Any later local transaction is errant. */
     public void follows(EngineState state) {
         follows();
         originated = Optional.of(state.originated().map(Gtid::text).orElse(""));
     }
 
-    /** The applier was restarted with other settings. */
+    /** Records that the applier was restarted with different settings. */
     public void restarted() {
         followed++;
         idleLooks = 0;
@@ -86,21 +89,24 @@ public final class EngineWatch {
         return stalled;
     }
 
-    /** Tells whether a client has written to this following engine. */
+    /** Returns whether a client has written directly to this follower's engine. */
     public boolean errant() {
         return errant;
     }
 
     /**
-     * It has not answered for longer than {@code limit}, however often it was asked. That nobody could ask is no answer
-     * either.
+     * Returns whether no poll has succeeded for longer than {@code limit}. A query that could not be sent also counts
+     * as unanswered.
      */
     public boolean silent(Duration limit) {
         return unansweredSinceNanos.isPresent()
                 && thread.nanoTime() - unansweredSinceNanos.getAsLong() > limit.toNanos();
     }
 
-    /** Another process: what the former was asked does not matter any more, and this one may hold less than it did. */
+    /**
+     * Resets all state for a new engine process. Pending polls of the previous process are discarded, and the new
+     * process may hold fewer transactions.
+     */
     public void forget() {
         follows();
         asking = false;
@@ -110,11 +116,11 @@ public final class EngineWatch {
     }
 
     /**
-     * Asks once, unless an answer is still out.
+     * Polls the engine once, unless a poll is still in flight.
      *
-     * @param following it was told to follow, and its applier should run
-     * @param answers runs when it has answered
-     * @param wake runs when something must be done
+     * @param following whether the engine was set to follow, so that its applier should be running
+     * @param answers runs when the engine has responded
+     * @param wake runs when the role must take action
      */
     public void look(Engine engine, boolean following, Runnable answers, Runnable wake) {
         if (asking) {

@@ -1,6 +1,6 @@
 /**
- * Failure detection for the local engine: failed starts, crashes, missing answers, and an applier that lags or stops.
- * These classes observe and count. The role decides on the response.
+ * Failure detection for the local engine: failed starts, crashes, missing responses, and an applier that lags or stops.
+ * These classes observe and count. The role decides how to react.
  */
 @NullMarked
 package io.shareddb.cluster.role.health;

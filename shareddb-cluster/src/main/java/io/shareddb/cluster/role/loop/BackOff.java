@@ -2,7 +2,10 @@ package io.shareddb.cluster.role.loop;
 
 import java.time.Duration;
 
-/** Pauses between tries that get longer with each failure in a row. Role thread only. */
+/**
+ * Exponential back-off: the delay between attempts doubles with each consecutive failure, up to a maximum. Role thread
+ * only.
+ */
 public final class BackOff {
     private final RoleExecutor thread;
     private final Duration first;
@@ -17,7 +20,7 @@ public final class BackOff {
         this.notBefore = thread.nanoTime();
     }
 
-    /** In a row. */
+    /** Returns the number of consecutive failures. */
     public int failures() {
         return failures;
     }
@@ -36,7 +39,7 @@ public final class BackOff {
         notBefore = thread.nanoTime();
     }
 
-    /** Whether the next try may begin; if not, {@code wake} runs when it may. */
+    /** Returns whether the next attempt may start. Otherwise schedules {@code wake} for the time when it may. */
     public boolean due(Runnable wake) {
         long left = notBefore - thread.nanoTime();
         if (left <= 0) {

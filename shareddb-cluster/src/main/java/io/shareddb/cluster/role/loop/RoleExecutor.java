@@ -5,29 +5,30 @@ import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The one thread on which a node's role changes, and helpers for what takes long. Thread-safe. */
+/**
+ * Runs all role changes of a node on one thread, the role thread, and runs blocking jobs on other threads. Thread-safe.
+ */
 public interface RoleExecutor extends AutoCloseable {
-    /** Runs {@code task} on the role's thread, after what was given before. */
+    /** Runs {@code task} on the role thread, after all previously submitted tasks. */
     void execute(Runnable task);
 
-    /** Runs {@code task} on the role's thread after {@code delay}. */
+    /** Runs {@code task} on the role thread after {@code delay}. */
     void schedule(Duration delay, Runnable task);
 
     /**
-     * Runs {@code job} on another thread, then {@code done} on the role's thread with its result or what it failed
-     * with.
+     * Runs {@code job} on another thread, then passes its result or failure to {@code done} on the role thread.
      *
-     * @param job may block for long; is interrupted by {@link #close}
+     * @param job may block for a long time; {@link #close} interrupts it
      */
     <T> void work(Callable<T> job, BiConsumer<@Nullable T, @Nullable Throwable> done);
 
-    /** Monotonic, nanoseconds. */
+    /** Returns the monotonic time in nanoseconds. */
     long nanoTime();
 
-    /** Wall clock, milliseconds since 1970. */
+    /** Returns the wall-clock time in milliseconds since 1970. */
     long currentTimeMillis();
 
-    /** Ends the threads; tasks that have not begun are dropped. */
+    /** Shuts down the threads and drops tasks that have not started. */
     @Override
     void close();
 }

@@ -7,21 +7,24 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What the outside tells a role: always the newest, never a queue. Thread-safe; every change wakes the role. */
+/**
+ * The external inputs of a role. Only the latest values are kept; changes are not queued. Every change wakes the role.
+ * Thread-safe.
+ */
 public final class RoleInputs implements LeadershipListener {
-    /** What a node that is cut off says. */
+    /** The status reason of a node that is cut off from the Raft log. */
     public static final String CUT_OFF = "its Raft log lacks entries that no other node retains";
 
     /**
-     * All of it at one instant.
+     * The values of all inputs at one instant.
      *
-     * @param leadingTerm the term that this node leads in and may open; 0: none
-     * @param leader who leads as far as known
-     * @param term the term that this is known of
-     * @param lacksUpTo entries of the log up to this one were asked for, and nobody keeps them; 0: none
-     * @param fatal why the log cannot go on
-     * @param stopping a planned stop was asked for
-     * @param draining others should lead
+     * @param leadingTerm the term in which this node leads and may open an epoch, or 0 for none
+     * @param leader the last known leader
+     * @param term the term to which {@code leader} refers
+     * @param lacksUpTo the index of the last log entry that this node requested and that no node retains, or 0 for none
+     * @param fatal the failure that stopped the log, or null
+     * @param stopping whether a planned stop was requested
+     * @param draining whether another node should lead
      */
     public record Snapshot(
             long leadingTerm,
@@ -36,7 +39,8 @@ public final class RoleInputs implements LeadershipListener {
         }
 
         /**
-         * What comes next in the log is not to be had from anybody: the node is as of then, whatever the others commit.
+         * Returns whether no node can provide the next log entries. This node then makes no progress, regardless of
+         * what the cluster commits.
          */
         public boolean cutOff(ReplicatedLog log) {
             return lacksUpTo > 0 && log.state().commitIndex() < lacksUpTo;
@@ -44,7 +48,7 @@ public final class RoleInputs implements LeadershipListener {
     }
 
     private final Runnable wake;
-    private Snapshot now = new Snapshot(0, Optional.empty(), 0, 0, null, false, false); // guarded by this
+    private Snapshot now = new Snapshot(0, Optional.empty(), 0, 0, null, false, false); // Guarded by this.
 
     public RoleInputs(Runnable wake) {
         this.wake = wake;
@@ -98,7 +102,7 @@ public final class RoleInputs implements LeadershipListener {
                 was.leadingTerm, was.leader, was.term, firstAvailable - 1, was.fatal, was.stopping, was.draining));
     }
 
-    /** The log cannot go on. */
+    /** Records that the Raft log has failed permanently. */
     @Override
     public void onFatal(Throwable cause) {
         change(was ->

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A real thread for the role, real time, and threads for long jobs as needed. Thread-safe. */
+/**
+ * A role executor with a dedicated role thread and the system clock. Threads for blocking jobs are created on demand.
+ * Thread-safe.
+ */
 public final class SingleThreadRoleExecutor implements RoleExecutor {
     private static final Logger log = LoggerFactory.getLogger(SingleThreadRoleExecutor.class);
 
@@ -22,9 +25,9 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
     private final ExecutorService jobs;
 
     /**
-     * Starts when first used.
+     * Creates an executor whose threads start on first use.
      *
-     * @param name of the node, part of the threads' names
+     * @param name the name of the node, used in the thread names
      */
     public SingleThreadRoleExecutor(String name) {
         role = new ScheduledThreadPoolExecutor(1, task -> daemon(task, name + "-role"));
@@ -65,7 +68,7 @@ public final class SingleThreadRoleExecutor implements RoleExecutor {
                 try {
                     T result = job.call();
                     execute(() -> done.accept(result, null));
-                } catch (Throwable failure) { // whatever it is, the role must hear of it
+                } catch (Throwable failure) { // The role must be notified of every failure, including errors.
                     execute(() -> done.accept(null, failure));
                 }
             });

@@ -1,6 +1,6 @@
 package io.shareddb.cluster.role.loop;
 
-/** Why a node is not what it should be, in words for people. Role thread only. */
+/** The human-readable reason why a node is not in its desired state. Role thread only. */
 public final class StatusReason {
     private String text = "";
 
@@ -12,7 +12,7 @@ public final class StatusReason {
         text = "";
     }
 
-    /** Empty when there is none. */
+    /** Returns the reason, or an empty string if there is none. */
     public String text() {
         return text;
     }

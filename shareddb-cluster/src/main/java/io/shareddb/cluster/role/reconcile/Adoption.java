@@ -7,37 +7,42 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The beginning of a history whose first content is one node's database: that node's engine stands at its beginning,
- * whatever transactions it had before, and only that node may open the first epoch. The others wait for that and get
- * copies. Role thread only.
+ * Handles the start of a cluster that adopts the existing database of one node. The history starts at that engine's
+ * position, regardless of its earlier transactions, and only that node may open the first epoch. The other nodes wait
+ * for the first epoch and then load snapshots. Role thread only.
  */
 public final class Adoption {
     private final NodeId own;
     private final Optional<NodeId> adopted;
     private final TransactionArchive archive;
 
-    /** @param adopted empty: the cluster begins empty, and nothing here has any effect */
+    /**
+     * Creates the adoption rules for node {@code own}.
+     *
+     * @param adopted the node whose database is adopted, or empty if the cluster starts without data, in which case
+     *     this class has no effect
+     */
     public Adoption(NodeId own, Optional<NodeId> adopted, TransactionArchive archive) {
         this.own = own;
         this.adopted = adopted;
         this.archive = archive;
     }
 
-    /** No epoch was opened yet, as far as this node knows. */
+    /** Returns whether a database is being adopted and this node knows of no epoch yet. */
     private boolean pending() {
         return adopted.isPresent() && archive.committed().epoch() == 0;
     }
 
-    /** Others have to go first. */
+    /** Returns whether this node must wait for another node to open the first epoch. */
     boolean waits() {
         return pending() && !adopted.equals(Optional.of(own));
     }
 
     /**
-     * What to do with an engine before there is a history to compare it with.
+     * Decides how to proceed with an engine before a history exists to compare it with.
      *
-     * @param settled everything that ever will be committed of what the engine wrote is known here
-     * @return empty: to be compared with the history
+     * @param settled whether this node knows which of the engine's writes will ever be committed
+     * @return the decision, or empty if the engine must be compared with the history
      */
     Optional<Verdict> judge(EngineState state, boolean settled) {
         if (!pending()) {
@@ -50,14 +55,14 @@ public final class Adoption {
         if (!settled) {
             return Optional.of(new Verdict.Wait("the cluster adopts this node's database: waiting for a quorum"));
         }
-        // What an account with all privileges wrote after the engine was taken belongs to its content.
+        // Writes by a privileged account after the engine was adopted are part of the adopted data.
         return Optional.of(new Verdict.Follow(state.originated()
                 .filter(gtid -> !state.applied().contains(gtid))
                 .map(state.applied()::plus)
                 .orElse(state.applied())));
     }
 
-    /** Of those who could lead instead of this node, who may. */
+    /** Returns the candidates that may lead instead of this node. */
     public List<NodeId> mayLead(List<NodeId> candidates) {
         return waits()
                 ? candidates.stream()

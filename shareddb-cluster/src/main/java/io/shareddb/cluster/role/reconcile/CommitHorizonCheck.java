@@ -12,17 +12,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out when this node knows the fate of everything that its engine wrote or applied before {@link #restart}. Role
- * thread only.
+ * Determines when this node knows the outcome of every transaction that its engine wrote or applied before
+ * {@link #restart}. Role thread only.
  *
- * <p>That is so when it leads (everything of earlier terms was delivered), when it has what a leader answered to a read
- * barrier, or when it has the entry with which another node opened the present term's epoch, and everything that this
- * leader knew to be committed afterwards: what the engine applied may be of the present epoch, and a node that was
- * started again knows less than before of what is committed.
+ * <p>One of these conditions must hold:
+ *
+ * <ul>
+ *   <li>This node is the leader, so all entries of earlier terms have been delivered.
+ *   <li>This node has applied the index that a leader returned for a read barrier.
+ *   <li>This node has the entry with which another node opened the epoch of the current term, and all transactions that
+ *       this leader has since reported as committed. The latter is necessary because the engine may have applied
+ *       transactions of the current epoch, and a restarted node may know an older commit point than before.
+ * </ul>
  */
 public final class CommitHorizonCheck {
     private static final Duration RETRY = Duration.ofMillis(100);
-    private static final Duration ANSWER = Duration.ofSeconds(1); // so old may be what a status says when it comes
+    private static final Duration ANSWER = Duration.ofSeconds(1); // The maximum age of a status on arrival.
 
     /** The progress of the read barrier in the current round. */
     private sealed interface Barrier {}
@@ -31,7 +36,7 @@ public final class CommitHorizonCheck {
 
     private record Requested() implements Barrier {}
 
-    /** The leader's answer. The history is complete once this node has applied {@code logIndex}. */
+    /** The leader's response. The history is complete once this node has applied {@code logIndex}. */
     private record Answered(long logIndex) implements Barrier {}
 
     private final NodeId own;
@@ -40,11 +45,15 @@ public final class CommitHorizonCheck {
     private final Supplier<List<PeerStatus>> peers;
     private final RoleExecutor thread;
     private final Runnable wake;
-    private long round; // answers to an earlier round do not count
+    private long round; // Responses from an earlier round are ignored.
     private Barrier barrier = new NotRequested();
     private long restartNanos;
 
-    /** @param peers what others said last */
+    /**
+     * Creates a check for node {@code own}.
+     *
+     * @param peers supplies the last reported status of the other nodes
+     */
     public CommitHorizonCheck(
             NodeId own,
             ReplicatedLog log,
@@ -61,14 +70,17 @@ public final class CommitHorizonCheck {
         this.wake = wake;
     }
 
-    /** The engine may have written something since the last time. */
+    /** Starts a new round, because the engine may have written transactions since the previous round. */
     public void restart() {
         round++;
         barrier = new NotRequested();
         restartNanos = thread.nanoTime();
     }
 
-    /** Whether it is known; asks the leader if not, and wakes the role when there is an answer. */
+    /**
+     * Returns whether the outcome of all transactions is known. Otherwise requests a read barrier from the leader and
+     * wakes the role when the response arrives.
+     */
     public boolean settled(boolean leads) {
         LogState state = log.state();
         if (leads || hasWhatTheLeaderHad(state)) {

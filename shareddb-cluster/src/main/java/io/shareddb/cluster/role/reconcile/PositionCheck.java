@@ -13,13 +13,13 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what an engine holds with the history. What it applied as a follower came from the history; what it wrote
- * itself may not have reached it.
+ * Compares an engine's data with the transaction history. Transactions that the engine applied as a follower came from
+ * the history, but its local transactions may never have reached it.
  *
- * <p>A transaction that is missing here may merely not be known here yet: after a restart nobody has said what is
- * committed, and the tail of a deposed leader's log may still be committed by its successor. Such a case waits until
- * the history is
- * <em>settled</em>: a leader of a later term has committed something, and this node has it.
+ * <p>A transaction that is missing from this node's history may still be committed. After a restart the node does not
+ * know the commit point, and a new leader may still commit the tail of a deposed leader's log. In such cases the check
+ * waits until the history is <em>settled</em>: a leader of a later term has committed an entry, and this node has that
+ * entry.
  */
 final class PositionCheck {
     private final NodeId own;
@@ -33,13 +33,13 @@ final class PositionCheck {
     }
 
     /**
-     * Judges; reads files.
+     * Decides how the engine can join the history. Reads archive files.
      *
-     * @param madeAnew the engine's data directory was empty when it started, and it has not followed since
-     * @param verified the engine's own last transaction when it was last found to be in the history
-     * @param adding the last transaction of what this node has begun to add to the log; null for none
-     * @param settled everything that ever will be committed of what the engine wrote is known here
-     * @param leads this node leads, so nobody else opens an epoch meanwhile
+     * @param madeAnew whether the engine started with an empty data directory and has not followed since
+     * @param verified the last local transaction that was found in the history, or null
+     * @param adding the last of the transactions that this node has started to append to the log, or null for none
+     * @param settled whether this node knows which of the engine's writes will ever be committed
+     * @param leads whether this node is the leader, so that no other node can open an epoch meanwhile
      */
     Verdict judge(
             EngineFamily family,
@@ -87,8 +87,8 @@ final class PositionCheck {
     }
 
     /**
-     * What it holds beyond the history was written by this node's engine in the last epoch, or in the one before that
-     * was opened to add it.
+     * Returns whether this node's engine wrote its extra transactions in the last epoch, or in the previous epoch if
+     * the last one was opened to append them.
      */
     private boolean goesOn(EngineFamily family, EngineState state, @Nullable String adding) {
         Committed end = archive.committed();
@@ -100,10 +100,10 @@ final class PositionCheck {
     }
 
     /**
-     * The engine holds what is not in the history. It can still become part of that as long as nobody has opened a
-     * later epoch, for only that makes proxies tell their clients that a commit was rolled back.
+     * Decides how to proceed with an engine that holds transactions missing from the history. They can still be
+     * appended until a later epoch opens, because only then do proxies report a rollback to their clients.
      *
-     * @param goesOn it continues the last epoch, in which this node led
+     * @param goesOn whether the transactions continue the last epoch, in which this node was the leader
      */
     private Verdict beyond(String what, boolean goesOn, boolean settled, boolean leads) {
         if (!settled) {

@@ -7,10 +7,10 @@ import io.shareddb.cluster.member.StateStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a role must not forget when the process ends: {@code role.json}. Role thread only.
+ * The role state that must survive a restart, stored in {@code role.json}. Role thread only.
  *
- * <p>A rebuild is written down before the engine's content is touched and crossed out when the copy is complete, so
- * that an engine that is half of one thing and half of another never serves.
+ * <p>A reseed is recorded before the engine's data is modified, and the record is cleared when the snapshot is fully
+ * loaded. A partly loaded engine therefore never serves clients.
  */
 public final class RolePlan {
     private static final String NAME = "role";
@@ -39,12 +39,12 @@ public final class RolePlan {
                 .orElse(Document.EMPTY);
     }
 
-    /** Why the engine's content must be replaced; null when it need not be. */
+    /** Returns the reason why the engine must be reseeded, or null if no reseed is pending. */
     public @Nullable String reseed() {
         return document.reseed();
     }
 
-    /** The last transaction of the engine's own that was found in the history; null for none. */
+    /** Returns the engine's last local transaction that was found in the history, or null for none. */
     public @Nullable String verified() {
         return document.verified();
     }
@@ -61,7 +61,9 @@ public final class RolePlan {
         save(new Document(document.reseed(), originated, document.unsyncedBoot(), document.ahead()));
     }
 
-    /** The last transaction of what the engine holds beyond the log, while that is being added to it; null for none. */
+    /**
+     * Returns the last of the engine's extra transactions while they are being appended to the log, or null for none.
+     */
     public @Nullable String ahead() {
         return document.ahead();
     }
@@ -71,8 +73,8 @@ public final class RolePlan {
     }
 
     /**
-     * The machine's boot during which the engine committed as a leader without syncing, and was not synced since; null
-     * for none.
+     * Returns the id of the boot during which the engine committed as the leader without syncing. Returns null if there
+     * was none, or if the engine has been synced since.
      */
     public @Nullable String unsyncedBoot() {
         return document.unsyncedBoot();

@@ -2,34 +2,34 @@ package io.shareddb.cluster.role.reconcile;
 
 import io.shareddb.log.position.EnginePosition;
 
-/** What to do with an engine whose content is compared with the history. */
+/** The result of comparing an engine's data with the transaction history. */
 public sealed interface Verdict {
     /**
-     * It holds a part of the history and nothing else.
+     * The engine holds a prefix of the history and nothing else, so it can follow.
      *
-     * @param from what it holds
+     * @param from the engine's position
      */
     record Follow(EnginePosition from) implements Verdict {}
 
     /**
-     * It holds the whole history, and behind it what it wrote itself as the last that led: if it leads next, that is
-     * put into the log, for nobody was told that it was rolled back.
+     * The engine holds the entire history, followed by transactions that it wrote as the most recent leader. If this
+     * node leads next, it appends them to the log, because no client has seen them reported as rolled back.
      *
-     * @param what it holds, for people
+     * @param what a human-readable description of the extra transactions
      */
     record Ahead(String what) implements Verdict {}
 
     /**
-     * Its content cannot be completed.
+     * The engine cannot catch up and must be reseeded.
      *
-     * @param reason for people
+     * @param reason a human-readable explanation
      */
     record Reseed(String reason) implements Verdict {}
 
     /**
      * This node does not know enough of the history yet.
      *
-     * @param reason for people
+     * @param reason a human-readable explanation
      */
     record Wait(String reason) implements Verdict {}
 }

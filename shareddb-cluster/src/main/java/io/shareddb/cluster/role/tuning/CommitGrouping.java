@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a leading engine how many sessions write at once, when that has changed for good. Role thread only; the engine
- * is told on another one, so that an engine that hangs is noticed.
+ * Notifies the leader's engine of lasting changes in the number of concurrent writers. Role thread only. The engine is
+ * called on another thread, so that the role can still detect a hung engine.
  */
 public final class CommitGrouping {
     private static final Logger log = LoggerFactory.getLogger(CommitGrouping.class);
@@ -21,15 +21,15 @@ public final class CommitGrouping {
         this.thread = thread;
     }
 
-    /** The engine leads from now on, and was told nothing. */
+    /** Resets the state when the engine starts to lead and has not received a writer count yet. */
     public void restart() {
         told = 0;
         seen = 0;
     }
 
     /**
-     * A number counts when two looks in a row agree on it: what comes and goes at once is not worth a change of
-     * settings.
+     * Samples the number of writers. The engine is updated only when two consecutive samples agree, because a brief
+     * spike does not justify a change of settings.
      */
     public void look(int writers, Engine engine) {
         int rounded = rounded(writers);
@@ -53,7 +53,7 @@ public final class CommitGrouping {
                 });
     }
 
-    /** Down to 1, 2, 3, 4, 6, 8, 12, 16, 24 …: a few more or less make no difference. */
+    /** Rounds down to 1, 2, 3, 4, 6, 8, 12, 16, 24 and so on, because small differences have no effect. */
     static int rounded(int writers) {
         if (writers < 4) {
             return Math.max(0, writers);

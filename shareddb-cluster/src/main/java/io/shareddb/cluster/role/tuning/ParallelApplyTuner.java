@@ -4,27 +4,26 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Finds out whether an engine that is behind catches up faster with one applier or with several, and says which it is
- * to have. Role thread only.
+ * Chooses between serial and parallel apply for a lagging engine by measuring both. Role thread only.
  *
- * <p>One is faster where the engine waits for the processor: it hands nothing over to others and never has to begin
- * again because they were in each other's way. Several can be faster where it waits for the disk. So one applies as
- * long as that is enough; when the engine has been behind for a while, each way has its trial, and the faster one
- * stays.
+ * <p>Serial apply is faster on a CPU-bound engine, because it has no hand-offs between threads and no retries after
+ * conflicts. Parallel apply can be faster on a disk-bound engine. The tuner therefore uses serial apply as long as the
+ * engine keeps up. After the engine has lagged for a while, the tuner runs a trial of each mode and keeps the faster
+ * one.
  */
 public final class ParallelApplyTuner {
-    /** Transactions; fewer are no reason to change anything. */
+    /** A lag of fewer transactions does not start a trial. */
     private static final long BEHIND = 1_000;
 
     private static final Duration TRIAL = Duration.ofSeconds(3);
 
     /**
-     * Transactions of a trial: with fewer they are large, and to stop in the middle of one costs more than can be
-     * gained.
+     * A trial that applies fewer transactions is ignored. The transactions are then large, and interrupting one costs
+     * more than a mode change can gain.
      */
     private static final long ENOUGH = 300;
 
-    /** For how long what a comparison has shown is believed. */
+    /** The time for which the result of a comparison remains valid. */
     private static final Duration KEPT = Duration.ofMinutes(3);
 
     /** The progress of the comparison between serial and parallel apply. */
@@ -41,9 +40,9 @@ public final class ParallelApplyTuner {
 
     private boolean parallel;
     private Phase phase = new Idle();
-    private double othersRate; // of the other way, transactions per second; 0: it had no trial
+    private double othersRate; // In transactions per second; 0 if not measured yet.
 
-    /** The engine follows from now on, with one applier. */
+    /** Resets the tuner when the engine starts to follow in serial mode. */
     public void restart() {
         parallel = false;
         forgetTrial();
@@ -55,10 +54,11 @@ public final class ParallelApplyTuner {
     }
 
     /**
-     * At each look at the engine.
+     * Samples the engine's progress. Call this method after each poll.
      *
-     * @param applied what it has applied of the {@code committed} transactions
-     * @return true if it is to apply in parallel from now on, false if not, empty if all stays as it is
+     * @param committed the number of committed transactions
+     * @param applied the number of those transactions that the engine has applied
+     * @return true to switch to parallel apply, false to switch to serial apply, or empty to keep the current mode
      */
     public Optional<Boolean> look(long nowNanos, long committed, long applied) {
         if (phase instanceof Decided decided && nowNanos - decided.atNanos() < KEPT.toNanos()) {

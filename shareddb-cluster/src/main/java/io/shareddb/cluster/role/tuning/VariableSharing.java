@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the engine share the global variables that clients set. Role thread only; the engine works on another one, so
- * that one that waits for a majority holds nothing up.
+ * Replicates the global variables that clients set. Role thread only. The engine is called on another thread, so that
+ * waiting for a quorum does not block the role.
  */
 public final class VariableSharing {
     private static final Logger log = LoggerFactory.getLogger(VariableSharing.class);
@@ -23,7 +23,10 @@ public final class VariableSharing {
         this.thread = thread;
     }
 
-    /** At each look at the engine. */
+    /**
+     * Synchronizes the variables in the background, unless that is already in progress. Call this method on each engine
+     * poll.
+     */
     public void look(Engine engine) {
         if (sharing) {
             return;
@@ -42,12 +45,18 @@ public final class VariableSharing {
                 });
     }
 
-    /** The engine leads, and a client has just set some. Completes when a majority has them. */
+    /**
+     * Records the variables that a client has just set on the leader's engine. The result completes when a quorum has
+     * them.
+     */
     public CompletionStage<Void> record(Engine engine) {
         return work(engine::recordVariables);
     }
 
-    /** The engine follows, and the leader has just recorded some. Completes when the engine has them. */
+    /**
+     * Applies the variables that the leader has just recorded to a follower's engine. The result completes when the
+     * engine has them.
+     */
     public CompletionStage<Void> adopt(Engine engine, EnginePosition position, Duration limit) {
         return work(() -> {
             engine.awaitApplied(position, limit);

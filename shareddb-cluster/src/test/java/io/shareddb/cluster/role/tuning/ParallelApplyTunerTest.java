@@ -15,7 +15,10 @@ class ParallelApplyTunerTest {
     private boolean parallel;
     private int changes;
 
-    /** Rates are transactions per second: what is committed, what one applier manages, what several manage. */
+    /**
+     * Simulates the engine for {@code time}. The commit rate and the serial and parallel apply rates are in
+     * transactions per second.
+     */
     private void pass(Duration time, double writes, double oneRate, double severalRate) {
         double seconds = LOOK.toMillis() / 1000.0;
         for (Duration left = time; !left.isZero(); left = left.minus(LOOK)) {

@@ -17,11 +17,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Reads accounts from the engine's memory, by which the engine judges logins. The grant tables may say something else:
- * a direct change of them, or a dump that was loaded, counts after {@code FLUSH PRIVILEGES}. Stateless.
+ * Reads accounts from the engine's in-memory cache, which the engine uses to authenticate logins. The grant tables may
+ * differ from the cache, because a direct change or a loaded dump takes effect only after {@code FLUSH PRIVILEGES}.
+ * Stateless.
  */
 public final class AccountReader {
-    /** What engines say of an account that is not there, to one statement or another. */
+    /** The error codes with which various statements report an unknown account. */
     private static final Set<Integer> UNKNOWN = Set.of(1133, 1141, 1396);
 
     private static final int QUERY_SECONDS = 5;
@@ -30,17 +31,17 @@ public final class AccountReader {
     private AccountReader() {}
 
     /**
-     * One account.
+     * An account of the engine.
      *
-     * @param user empty for one that is for every name
-     * @param host whom it is for: an address or a pattern
-     * @param method how its password is checked; of several the one that needs a password
-     * @param stored what the engine keeps of the password; empty for the empty password
-     * @param locked nobody can log in as it, a role on MySQL for example
+     * @param user the user name, or an empty string for an anonymous account, which matches every name
+     * @param host the client address or pattern that the account matches
+     * @param method the authentication method; if the account has several, the one that requires a password
+     * @param stored the password hash that the engine stores, or empty for an empty password
+     * @param locked whether logins are disabled, as for a role on MySQL
      */
     public record Account(String user, String host, String method, Bytes stored, boolean locked) {}
 
-    /** Those that a client that calls itself {@code user} may be given: of that name, and without a name. */
+    /** Returns the accounts that can match a client named {@code user}: those with that name and the anonymous ones. */
     public static List<Account> find(Connection connection, String user) throws SQLException {
         String sql = GRANTEES + " WHERE GRANTEE LIKE '''''@%' OR LEFT(GRANTEE, ?) = ?";
         String start = "'" + user + "'@'";
@@ -50,7 +51,7 @@ public final class AccountReader {
             query.setString(2, start);
             List<Account> found = new ArrayList<>();
             for (Name name : names(query)) {
-                if (name.user().isEmpty() || name.user().equals(user)) { // the comparison ignored letter case
+                if (name.user().isEmpty() || name.user().equals(user)) { // The SQL comparison was case-insensitive.
                     describe(connection, name.user(), name.host()).ifPresent(found::add);
                 }
             }
@@ -58,7 +59,7 @@ public final class AccountReader {
         }
     }
 
-    /** Whether one of all accounts is {@code wanted}. */
+    /** Returns whether any account matches {@code wanted}. */
     public static boolean any(Connection connection, Predicate<Account> wanted) throws SQLException {
         try (PreparedStatement query = connection.prepareStatement(GRANTEES)) {
             query.setQueryTimeout(QUERY_SECONDS);
@@ -80,8 +81,8 @@ public final class AccountReader {
         try (ResultSet rows = query.executeQuery()) {
             while (rows.next()) {
                 String grantee = rows.getString(1);
-                int at = grantee.lastIndexOf("'@'"); // names are quoted, but not escaped
-                if (at > 0) { // else a role
+                int at = grantee.lastIndexOf("'@'"); // Names are quoted, but not escaped.
+                if (at > 0) { // A grantee without a host is a role.
                     names.add(new Name(grantee.substring(1, at), grantee.substring(at + 3, grantee.length() - 1)));
                 }
             }
@@ -98,15 +99,15 @@ public final class AccountReader {
             }
         } catch (SQLException e) {
             if (isUnknownAccount(e)) {
-                return Optional.empty(); // dropped at this moment
+                return Optional.empty(); // The account has just been dropped.
             }
             throw e;
         }
     }
 
     /**
-     * Reads {@code CREATE USER name IDENTIFIED …}. MariaDB writes {@code BY PASSWORD 'hash'}, or
-     * {@code VIA method USING 'hash' OR method …}; MySQL writes {@code WITH 'method' AS 0xhash}.
+     * Parses {@code CREATE USER name IDENTIFIED …}. MariaDB writes {@code BY PASSWORD 'hash'} or {@code VIA method
+     * USING 'hash' OR method …}. MySQL writes {@code WITH 'method' AS 0xhash}.
      */
     static Account parse(String user, String host, String createUser) {
         SqlTokens tokens = new SqlTokens(createUser, true);
@@ -126,7 +127,7 @@ public final class AccountReader {
                 method = tokens.text();
                 stored = Bytes.EMPTY;
             } else if (tokens.is("OR")) {
-                identified = false; // the rest is about other methods
+                identified = false; // The rest describes other methods.
             } else if (identified && stored.isEmpty() && tokens.kind() == SqlTokens.Kind.STRING) {
                 stored = Bytes.of(tokens.text().getBytes(StandardCharsets.ISO_8859_1));
             } else if (identified && stored.isEmpty() && tokens.kind() == SqlTokens.Kind.WORD) {
@@ -140,7 +141,7 @@ public final class AccountReader {
         return new Account(user, host, method.isEmpty() ? NativePassword.NAME : method, stored, locked);
     }
 
-    /** Whether {@code error} says that an account is not there. */
+    /** Returns whether {@code error} reports an unknown account. */
     static boolean isUnknownAccount(SQLException error) {
         return UNKNOWN.contains(error.getErrorCode());
     }

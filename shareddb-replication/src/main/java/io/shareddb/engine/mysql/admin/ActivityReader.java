@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads what connections do from the tables that all engines have. Stateless.
+ * Reads the activity of connections from tables that all engines have. Stateless.
  *
- * @param rowsRead the column of {@code PROCESSLIST} that has it; {@code NULL} for none
- * @param locks finds out which transactions wait for which, and is asked only while some do
+ * @param rowsRead the {@code PROCESSLIST} column with the number of rows read, or {@code NULL} if there is none
+ * @param locks reads the lock waits between transactions; called only while a transaction is waiting
  */
 public record ActivityReader(String rowsRead, LockWaits locks) implements ActivityDialect {
     private static final int LIMIT_SECONDS = 2;
@@ -25,18 +25,18 @@ public record ActivityReader(String rowsRead, LockWaits locks) implements Activi
             + " TIMESTAMPDIFF(MICROSECOND, trx_started, NOW(6)) DIV 1000, trx_rows_modified, trx_state = 'LOCK WAIT'"
             + " FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id > 0";
 
-    /** Who waits for whom. */
+    /** Reads the lock waits between transactions. */
     @FunctionalInterface
     public interface LockWaits {
-        /** Pairs of transactions' ids; a waiting one may be there several times. */
+        /** Returns pairs of transaction ids. A waiting transaction may appear in several pairs. */
         List<Wait> read(Statement statement) throws SQLException;
     }
 
     /**
-     * One transaction waits for a lock that another one has, or waits for as well.
+     * A wait for a lock that another transaction holds or also waits for.
      *
-     * @param waiting its id
-     * @param blocking the other one's
+     * @param waiting the id of the waiting transaction
+     * @param blocking the id of the blocking transaction
      */
     public record Wait(String waiting, String blocking) {}
 
@@ -83,7 +83,10 @@ public record ActivityReader(String rowsRead, LockWaits locks) implements Activi
         return found;
     }
 
-    /** By connection. Others that wait for the same lock are in the way too: the one that does not wait comes first. */
+    /**
+     * Maps each waiting connection to its blocker. Other waiters for the same lock also count as blockers, so a blocker
+     * that is not waiting itself is preferred.
+     */
     private static Map<Long, Long> blockers(Map<String, Transaction> transactions, List<Wait> waits) {
         Map<Long, Long> blockers = new HashMap<>();
         for (boolean waiting : new boolean[] {false, true}) {
@@ -98,7 +101,7 @@ public record ActivityReader(String rowsRead, LockWaits locks) implements Activi
         return blockers;
     }
 
-    /** Of a query with the waiting transaction's id and the blocking one's. */
+    /** Runs a query that returns the ids of waiting and blocking transactions, in that column order. */
     public static List<Wait> waits(Statement statement, String sql) throws SQLException {
         List<Wait> waits = new ArrayList<>();
         try (ResultSet rows = statement.executeQuery(sql)) {

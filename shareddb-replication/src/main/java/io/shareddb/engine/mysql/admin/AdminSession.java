@@ -16,7 +16,10 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** One administrative connection to the engine, from a pool that need not reset what is changed here. One thread. */
+/**
+ * One administrative connection to the engine. The pool that supplies it does not necessarily reset session state. Not
+ * thread-safe.
+ */
 public final class AdminSession implements AutoCloseable {
     private static final int SHOWN_CHARACTERS = 200;
 
@@ -36,9 +39,9 @@ public final class AdminSession implements AutoCloseable {
     }
 
     /**
-     * The same, for short statements.
+     * Opens a session with a read timeout, for short statements.
      *
-     * @param limit silence of the engine after which a statement fails and the connection is given up
+     * @param limit the time without a response after which a statement fails and the connection is abandoned
      */
     public static AdminSession open(DataSource administration, Duration limit) {
         AdminSession session = open(administration);
@@ -59,14 +62,17 @@ public final class AdminSession implements AutoCloseable {
         }
     }
 
-    /** For callers that tell error numbers apart. */
+    /** Executes a statement without wrapping the exception, for callers that check error codes. */
     public void executeRaw(String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }
 
-    /** All columns as text, in order, by name in lower case; null where SQL has NULL. */
+    /**
+     * Returns the rows of a query. Each row maps the lower-case column names, in column order, to text values. SQL NULL
+     * becomes null.
+     */
     public List<Map<String, @Nullable String>> rows(String sql) {
         try (Statement statement = connection.createStatement();
                 ResultSet result = statement.executeQuery(sql)) {
@@ -90,7 +96,7 @@ public final class AdminSession implements AutoCloseable {
         return rows.isEmpty() ? Optional.empty() : Optional.of(rows.get(0));
     }
 
-    /** The first column of the only row. */
+    /** Returns the first column of a single-row query. */
     public String value(String sql) {
         return row(sql).map(row -> row.values().iterator().next())
                 .orElseThrow(() -> new EngineException("no answer to: " + sql));
@@ -100,7 +106,9 @@ public final class AdminSession implements AutoCloseable {
         return connection;
     }
 
-    /** The session's settings are changed for good: the pool must not hand it out again. */
+    /**
+     * Keeps the pool from reusing this connection. Call this method after a lasting change to the session's settings.
+     */
     public void discardOnClose() {
         discard = true;
     }
@@ -110,10 +118,11 @@ public final class AdminSession implements AutoCloseable {
         return value == null ? "" : value;
     }
 
-    /** Passwords are not part of the message. */
+    /** Wraps {@code e} in an exception whose message contains the statement with its passwords redacted. */
     private static EngineException failed(String sql, SQLException e) {
         String shown = sql.replaceAll("(?i)(password\\s*=\\s*)'(?:[^'\\\\]|\\\\.|'')*'", "$1'…'");
-        if (e.getClass().getSimpleName().equals("PacketTooBigException")) { // Connector/J's, which has no number
+        // This Connector/J exception has no error code.
+        if (e.getClass().getSimpleName().equals("PacketTooBigException")) {
             return new EngineException(
                     "too long for the operator's heap (see -Xmx in operator.jvm): "
                             + shown.substring(0, Math.min(shown.length(), SHOWN_CHARACTERS)),
@@ -125,12 +134,15 @@ public final class AdminSession implements AutoCloseable {
                 e);
     }
 
-    /** Pools notice that a connection is dead when it fails in use, and would hand it out again until then. */
+    /**
+     * Provokes a failure on the aborted connection. Pools detect a dead connection only when it fails in use, and would
+     * reuse it until then.
+     */
     private void useOnceMore() {
         try (Statement statement = connection.createStatement()) {
             statement.execute("DO 0");
         } catch (SQLException e) {
-            discard = true; // as it should be
+            discard = true; // This failure is expected.
         }
     }
 

@@ -4,8 +4,8 @@ import io.shareddb.engine.EngineException;
 import java.time.Duration;
 
 /**
- * Taken by whoever stops the applier for a while and will start it again: others leave it alone meanwhile. A lock of
- * the engine that belongs to a session ({@code GET_LOCK}); the end of the session gives it back, too.
+ * A lock that is held while the applier is paused temporarily, so that other components leave the applier alone. It is
+ * a named lock in the engine ({@code GET_LOCK}), so closing the session also releases it.
  */
 public final class ApplierLock {
     private static final String NAME = "'shareddb.applier'";
@@ -13,10 +13,10 @@ public final class ApplierLock {
     private ApplierLock() {}
 
     /**
-     * Waits for it.
+     * Acquires the lock, waiting if necessary.
      *
-     * @param limit whole seconds
-     * @throws EngineException if another session has it for longer than that
+     * @param limit the maximum wait, truncated to whole seconds
+     * @throws EngineException if another session holds the lock for longer than that
      */
     public static void take(AdminSession session, Duration limit) {
         if (!"1".equals(session.value("SELECT GET_LOCK(" + NAME + ", " + limit.toSeconds() + ")"))) {
@@ -28,7 +28,7 @@ public final class ApplierLock {
         session.execute("DO RELEASE_LOCK(" + NAME + ")");
     }
 
-    /** An applier that does not run will be started again. */
+    /** Returns whether a session holds the lock. If so, a stopped applier is only paused and will be restarted. */
     public static boolean isTaken(AdminSession session) {
         return "0".equals(session.value("SELECT IS_FREE_LOCK(" + NAME + ")"));
     }

@@ -7,14 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a table's values are copied without loss: as the bytes that the engine makes of them and makes them of, in a
- * session whose results are not converted ({@code character_set_results=NULL}) and from a file without a character set
- * ({@code CHARACTER SET binary}).
+ * Describes how to copy the column values of a table without loss. Values are exported and loaded in the engine's own
+ * byte representation. This requires a session without result conversion ({@code character_set_results=NULL}) and a
+ * file without a character set ({@code CHARACTER SET binary}).
  *
- * @param names columns that have values of their own, quoted; generated ones are left out, but see {@link #GENERATED}
- * @param expressions what is selected for each
- * @param loads what is made of each when it is loaded: nothing, or an expression with {@code ?} for the bytes
- * @param types as {@code information_schema.columns.data_type} has them, in lower case
+ * @param names the quoted column names; generated columns are omitted, but see {@link #GENERATED}
+ * @param expressions the expression that is selected for each column
+ * @param loads the conversion for each column on load: an empty string for none, or an expression in which {@code ?}
+ *     stands for the bytes
+ * @param types the lower-case types from {@code information_schema.columns.data_type}
  */
 public record Columns(List<String> names, List<String> expressions, List<String> loads, List<String> types) {
     /**
@@ -23,13 +24,13 @@ public record Columns(List<String> names, List<String> expressions, List<String>
      */
     public static final String GENERATED = "generated";
 
-    /** The bytes themselves, as they are in the file. */
+    /** Loads the bytes from the file unchanged. */
     private static final String PLAIN = "";
 
-    /** Bytes that are text. */
+    /** Loads the bytes as text. */
     private static final String TEXT = "CONVERT(? USING utf8mb4)";
 
-    /** The columns of {@code table} that are not generated, and the period of its history. */
+    /** Returns the non-generated columns of {@code table}, plus the period columns if it is system-versioned. */
     public static Columns of(AdminSession session, TableName table) {
         Builder columns = new Builder();
         boolean periods = false;
@@ -56,7 +57,7 @@ public record Columns(List<String> names, List<String> expressions, List<String>
         return columns.build();
     }
 
-    /** Collects columns in their order. One thread. */
+    /** Collects columns in order. Not thread-safe. */
     public static final class Builder {
         private final List<String> names = new ArrayList<>();
         private final List<String> expressions = new ArrayList<>();
@@ -66,19 +67,19 @@ public record Columns(List<String> names, List<String> expressions, List<String>
         /**
          * Adds a column.
          *
-         * @param name as statements want it, quoted if need be
-         * @param dataType as {@code information_schema.columns} has it
+         * @param name the name for use in SQL, quoted if necessary
+         * @param dataType the type from {@code information_schema.columns}
          */
         public Builder add(String name, String dataType) {
             names.add(name);
             types.add(dataType.toLowerCase(Locale.ROOT));
             switch (dataType.toLowerCase(Locale.ROOT)) {
                 case GENERATED -> as("'DEFAULT'", "DEFAULT");
-                case "float" -> // its six shown digits are not all of it
+                case "float" -> // The six displayed digits would lose precision.
                     as("CAST(CAST(" + name + " AS DOUBLE) AS BINARY)", PLAIN);
-                case "bit", "enum", "set" -> // as numbers: labels and bits are ambiguous
+                case "bit", "enum", "set" -> // Copied as numbers, because labels and bits are ambiguous.
                     as("CAST(CAST(" + name + " AS UNSIGNED) AS BINARY)", "CAST(" + TEXT + " AS UNSIGNED)");
-                case "json" -> // MySQL's, which takes no binary string
+                case "json" -> // MySQL's JSON type does not accept binary strings.
                     as("CAST(" + name + " AS BINARY)", TEXT);
                 case "tinyint",
                         "smallint",
@@ -91,7 +92,7 @@ public record Columns(List<String> names, List<String> expressions, List<String>
                         "time",
                         "datetime",
                         "timestamp",
-                        "year", // those are text in any case
+                        "year", // The types above are always sent as text.
                         "point",
                         "linestring",
                         "polygon",
@@ -100,8 +101,8 @@ public record Columns(List<String> names, List<String> expressions, List<String>
                         "multipolygon",
                         "geometry",
                         "geomcollection",
-                        "geometrycollection", // SRID and WKB
-                        "char", // and the rest as the column's bytes: sessions get no conversion
+                        "geometrycollection", // Geometries are sent as SRID and WKB.
+                        "char", // Strings are sent as raw bytes, because the session converts nothing.
                         "varchar",
                         "tinytext",
                         "text",
@@ -113,7 +114,7 @@ public record Columns(List<String> names, List<String> expressions, List<String>
                         "blob",
                         "mediumblob",
                         "longblob" -> as(name, PLAIN);
-                default -> // addresses and UUIDs, too, become their own bytes
+                default -> // Other types, including addresses and UUIDs, are cast to their binary form.
                     as("CAST(" + name + " AS BINARY)", PLAIN);
             }
             return this;

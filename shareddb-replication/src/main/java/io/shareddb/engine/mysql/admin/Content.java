@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What an engine holds besides its own. Stateless. */
+/** Lists the client data in an engine, excluding the system databases. Stateless. */
 public final class Content {
     /**
      * The databases that are not the cluster's data, as a list for {@code IN}. {@code flux_backlog} is the statement
@@ -17,14 +17,14 @@ public final class Content {
     public static final String SYSTEM = "('mysql','sys','information_schema','performance_schema','flux_backlog')";
 
     /**
-     * Selects the accounts of the official MariaDB image's health check in a grant table. Each container has its own
-     * password for them, so copies and comparisons leave them out.
+     * A condition on a grant table that selects the health check accounts of the official MariaDB image. Each container
+     * has its own password for them, so snapshots and comparisons omit them.
      */
     public static final String HEALTH_CHECK = "(`User`='healthcheck' AND `Host` IN ('localhost','127.0.0.1','::1'))";
 
     private Content() {}
 
-    /** The clients' databases, by name. */
+    /** Returns the names of the client databases in sorted order. */
     public static List<String> databases(AdminSession session) {
         List<String> names = new ArrayList<>();
         session.rows("SELECT schema_name AS name FROM information_schema.schemata WHERE schema_name NOT IN " + SYSTEM
@@ -33,7 +33,7 @@ public final class Content {
         return names;
     }
 
-    /** The clients' tables, views and sequences, by name. */
+    /** Returns the client tables, views and sequences, sorted by name. */
     public static List<TableName> tables(AdminSession session) {
         List<TableName> tables = new ArrayList<>();
         for (Map<String, @Nullable String> row :
@@ -49,7 +49,7 @@ public final class Content {
         return tables;
     }
 
-    /** What the clients' databases hold; those without anything in them are left out. */
+    /** Returns a summary of the non-empty client databases. */
     public static EngineContent summary(AdminSession session) {
         Map<String, List<EngineContent.Table>> tables = new HashMap<>();
         Map<String, Integer> unnamed = new HashMap<>();
@@ -83,7 +83,7 @@ public final class Content {
         return new EngineContent(databases);
     }
 
-    /** Sizes of the clients' tables by their quoted names. */
+    /** Returns the sizes of the client tables, keyed by their quoted names. */
     public static Map<String, TableSize> sizes(AdminSession session) {
         Map<String, TableSize> sizes = new HashMap<>();
         for (Map<String, @Nullable String> row :
@@ -99,7 +99,7 @@ public final class Content {
         return sizes;
     }
 
-    /** Bytes of all of them. */
+    /** Returns the total size of the given tables in bytes. */
     public static long bytes(Map<String, TableSize> sizes) {
         return sizes.values().stream().mapToLong(TableSize::bytes).sum();
     }

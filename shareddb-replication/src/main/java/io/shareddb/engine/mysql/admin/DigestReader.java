@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Reads all that clients keep in an engine and tells it in few bytes: rows by {@code CHECKSUM TABLE}, which reads them
- * without holding up who writes to InnoDB. Small tables come first; when the time is up, the rest is left unread.
+ * Computes a compact digest of all client data in an engine. Rows are read with {@code CHECKSUM TABLE}, which does not
+ * block writers on InnoDB. Small tables are read first, and the tables that remain at the time limit stay unread.
  * Stateless.
  */
 public final class DigestReader {
@@ -29,7 +29,7 @@ public final class DigestReader {
             + " WHERE host<>'' AND user NOT IN ('mariadb.sys','mysql.sys','mysql.session','mysql.infoschema','PUBLIC','"
             + EngineAccess.OPERATOR + "') AND NOT " + Content.HEALTH_CHECK;
 
-    /** Each gives a name and what makes up the definition. */
+    /** Queries that each return object names and the text of their definitions. */
     private static final List<String> DEFINITIONS = List.of(
             "SELECT CONCAT('database ', schema_name) AS name, default_collation_name AS text FROM information_schema.schemata"
                     + " WHERE schema_name NOT IN " + Content.SYSTEM,
@@ -47,14 +47,14 @@ public final class DigestReader {
 
     private DigestReader() {}
 
-    /** A table and how it is written in SQL. */
+    /** A table's key in the digest and its quoted name for SQL. */
     private record Table(String part, String sql) {}
 
     /**
-     * Reads; blocks for as long as {@code limit}, and somewhat longer.
+     * Computes the digest. Blocks for up to {@code limit}, and may slightly exceed it.
      *
-     * @param progress hears how far it is, after each table
-     * @throws EngineException if the engine goes away
+     * @param progress receives the partial digest after each table
+     * @throws EngineException if the connection to the engine is lost
      */
     public static ContentDigest read(AdminSession session, Duration limit, Consumer<ContentDigest> progress) {
         long end = System.nanoTime() + limit.toNanos();
@@ -84,7 +84,7 @@ public final class DigestReader {
         return new ContentDigest(parts, read, tables.size(), true);
     }
 
-    /** The smallest first, each with its definition in {@code parts}. */
+    /** Returns the tables, smallest first, and adds their definitions to {@code parts}. */
     private static List<Table> tables(AdminSession session, Map<String, Part> parts) {
         List<Table> tables = new ArrayList<>();
         session.rows(
@@ -106,7 +106,7 @@ public final class DigestReader {
         return tables;
     }
 
-    /** @return false if the time was up */
+    /** Adds the row count and checksum of {@code table} to {@code parts}. Returns false if a query timed out. */
     private static boolean rows(AdminSession session, Table table, int seconds, Map<String, Part> parts) {
         try (Statement statement = session.connection().createStatement()) {
             statement.setQueryTimeout(seconds);
@@ -121,7 +121,7 @@ public final class DigestReader {
         }
     }
 
-    /** The last column of the only row. */
+    /** Returns the last column of a single-row query. */
     private static String last(Statement statement, String sql) throws SQLException {
         try (ResultSet rows = statement.executeQuery(sql)) {
             return rows.next()

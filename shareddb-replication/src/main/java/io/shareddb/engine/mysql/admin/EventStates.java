@@ -12,12 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps disabled events disabled across changes of leader. Appliers mark every event as disabled on replicas, whatever
- * its owner said. So the leader writes down which events do not run, and the next leader enables the others.
- * Thread-safe.
+ * Keeps disabled events disabled across leader changes. On a follower, the applier marks every event as disabled,
+ * regardless of its declared state. The leader therefore records which events do not run, and the next leader enables
+ * all other events. Thread-safe.
  *
- * <p>The rows are in the table of {@link GlobalVariables}, which is replicated and copied. Their change number is 0, so
- * no engine takes them for variables.
+ * <p>The rows are stored in the table of {@link GlobalVariables}, which is replicated and included in snapshots. Their
+ * change number is 0, so no engine treats them as variables.
  */
 public final class EventStates {
     private static final Logger log = LoggerFactory.getLogger(EventStates.class);
@@ -28,10 +28,13 @@ public final class EventStates {
             + " CONCAT('" + PREFIX + "', SHA2(CONCAT(HEX(event_schema), '.', HEX(event_name)), 256)) AS k"
             + " FROM information_schema.events WHERE status <> 'ENABLED'";
 
-    /** Writes down what has changed, and returns when a majority has it. Does nothing unless events run here. */
+    /**
+     * Records the changed event states and returns when a quorum has them. Does nothing unless the event scheduler runs
+     * on this engine.
+     */
     synchronized void record(AdminSession session) {
         if (!session.value("SELECT @@GLOBAL.event_scheduler").equals("ON")) {
-            return; // the states are those that the applier left
+            return; // The states are still those that the applier set.
         }
         Map<String, String> stale = recorded(session);
         states(session.rows(NOT_RUNNING)).forEach((key, status) -> {
@@ -46,20 +49,23 @@ public final class EventStates {
     }
 
     /**
-     * Gives events the states that they had on the last leader.
+     * Restores the states that the events had on the previous leader.
      *
-     * @param session writes nothing to the binlog
+     * @param session a session that does not write to the binlog
      */
     static void restore(AdminSession session) {
         restore(session, () -> recorded(session));
     }
 
-    /** Returns the rows that a leader would record for the present states of events. */
+    /** Returns the rows that a leader would record for the current event states. */
     public static Map<String, String> present(AdminSession session) {
         return states(session.rows(NOT_RUNNING));
     }
 
-    /** Gives the events that an applier has disabled their states from {@code rows}, which is asked only if needed. */
+    /**
+     * Restores the states of the events that an applier has disabled. The states come from {@code rows}, which is
+     * called only if needed.
+     */
     public static void restore(AdminSession session, Supplier<Map<String, String>> rows) {
         List<Map<String, @Nullable String>> events = session.rows(NOT_RUNNING + " AND status <> '" + DISABLED + "'");
         Map<String, String> recorded = events.isEmpty() ? Map.of() : rows.get();
@@ -73,18 +79,23 @@ public final class EventStates {
         }
     }
 
-    /** The definer is named because {@code ALTER EVENT} makes whoever runs it the definer. */
+    /**
+     * Alters an event. The statement names the definer, because {@code ALTER EVENT} would otherwise make the current
+     * user the definer.
+     */
     private static void alter(AdminSession session, Map<String, @Nullable String> event, String change) {
         String name = name(event);
         try {
             session.executeRaw("ALTER DEFINER=" + Quoting.account(AdminSession.text(event, "d")) + " EVENT " + name
                     + " " + change);
-        } catch (SQLException e) { // an event alone must not keep the cluster from writing
+        } catch (SQLException e) { // A single event must not block writes to the cluster.
             log.warn("cannot {} event {}: error {} {}", change, name, e.getErrorCode(), e.getMessage());
         }
     }
 
-    /** Quoted names of the events that run on the leader, though this engine has them disabled as a replica. */
+    /**
+     * Returns the quoted names of the events that run on the leader but that the applier has disabled on this engine.
+     */
     public static Set<String> enabledOnLeader(AdminSession session) {
         Map<String, String> recorded = recorded(session);
         return session.rows(NOT_RUNNING + " AND status <> '" + DISABLED + "'").stream()

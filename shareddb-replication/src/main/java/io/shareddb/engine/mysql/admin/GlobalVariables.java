@@ -18,28 +18,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes {@code SET GLOBAL} count for the cluster. The leading engine executes it, with the rights of the client; then
- * its operator writes what has changed into a table, which is replicated and copied with the data. Every engine takes
- * the values from there: while it follows, before it leads, and so after each start. Thread-safe.
+ * Applies {@code SET GLOBAL} to the whole cluster. The leader's engine executes the statement with the client's
+ * privileges. The operator then writes the changed values to a table, which is replicated and included in snapshots.
+ * Every engine applies the values from that table while it follows and before it leads, and therefore after each start.
+ * Thread-safe.
  *
- * <p>What has changed is found by comparison, so that it does not matter how it was set: by a statement, a routine or
- * an event.
+ * <p>Changes are detected by comparing values, so it does not matter whether a statement, a routine or an event made
+ * them.
  */
 public final class GlobalVariables {
     private static final Logger log = LoggerFactory.getLogger(GlobalVariables.class);
 
-    /** The table in {@code mysql}. */
+    /** The name of the table in the {@code mysql} database. */
     public static final String NAME = "shareddb_variables";
 
     static final String TABLE = "mysql." + NAME;
-    /** In names: the value that MySQL keeps for its next start; {@code SET PERSIST} sets both. */
+    /**
+     * The name prefix of a value that MySQL keeps for its next start. {@code SET PERSIST} sets both that value and the
+     * current one.
+     */
     private static final String PERSISTED = "PERSIST ";
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?");
     private static final int NO_SUCH_TABLE = 1146;
     private static final int WRONG_TYPE = 1232;
 
-    /** A condition on the table: what may decide whether a definition succeeds, or what it makes. */
+    /** A condition that selects the variables that can affect the success or the result of a DDL statement. */
     private static final String OF_DEFINITIONS = "name IN ('automatic_sp_privileges','innodb_default_row_format',"
             + "'innodb_file_per_table','innodb_ft_server_stopword_table','log_bin_trust_function_creators',"
             + Stream.of(DefinitionSetting.values())
@@ -52,21 +56,25 @@ public final class GlobalVariables {
     private final RefusalTable refused;
     private final boolean persists;
     private volatile boolean leads;
-    private Map<String, String> known = Map.of(); // to the leader: values that are in the table, or as the engine began
-    private long adopted; // the newest change that this engine has
+    private Map<String, String> known = Map.of(); // On the leader: the recorded or initial values.
+    private long adopted; // The number of the newest change that this engine has.
 
-    /** @param persists the engine knows {@code SET PERSIST} */
+    /**
+     * Creates an instance for one engine.
+     *
+     * @param persists whether the engine supports {@code SET PERSIST}
+     */
     GlobalVariables(RefusalTable refused, boolean persists) {
         this.refused = refused;
         this.persists = persists;
     }
 
-    /** Whether the engine leads, as far as this is concerned. */
+    /** Returns whether this instance treats the engine as the leader. */
     boolean leads() {
         return leads;
     }
 
-    /** It follows, or will be told what to do. */
+    /** Stops treating the engine as the leader, because it follows or has no role yet. */
     public void leadsNoMore() {
         leads = false;
     }
@@ -77,7 +85,7 @@ public final class GlobalVariables {
                 .isPresent();
     }
 
-    /** Not logged: every engine makes its own. */
+    /** Creates the table without writing to the binlog, because every engine creates its own. */
     public static void createTable(AdminSession session) {
         session.execute("SET SESSION sql_log_bin=0");
         try {
@@ -92,12 +100,12 @@ public final class GlobalVariables {
                 + " value TEXT CHARACTER SET utf8mb4, changed BIGINT UNSIGNED NOT NULL) ENGINE=InnoDB";
     }
 
-    /** Takes what was set anywhere since the last call; one short query if that is nothing. */
+    /** Applies the changes that were recorded since the last call. Costs one short query if there are none. */
     synchronized void adopt(AdminSession session) {
         adopted = adopt(session, "TRUE", adopted);
     }
 
-    /** Takes the changes after number {@code after} that definitions depend on; returns the number of the newest. */
+    /** Applies the changes after number {@code after} that affect DDL, and returns the number of the newest one. */
     long adoptForDefinitions(AdminSession session, long after) {
         return hasTable(session) ? adopt(session, OF_DEFINITIONS, after) : after;
     }
@@ -108,7 +116,7 @@ public final class GlobalVariables {
         if (session.rows(changes).isEmpty()) {
             return after;
         }
-        session.execute("DO GET_LOCK(" + ADOPTION_LOCK + ", 1)"); // an older value must not overtake a newer one
+        session.execute("DO GET_LOCK(" + ADOPTION_LOCK + ", 1)"); // An older value must not overwrite a newer one.
         try {
             long newest = after;
             Map<String, String> now = values(session);
@@ -145,12 +153,14 @@ public final class GlobalVariables {
                 session.executeRaw(target + variable + "=" + text);
             }
             log.info("applying the cluster's value of a global variable: {}={}", name, value);
-        } catch (SQLException e) { // this engine lacks a plugin, say: the others have the value all the same
+        } catch (SQLException e) { // This engine may lack a plugin. The other engines still apply the value.
             log.warn("the engine refuses the cluster's value {}={}: {}", name, value, e.getMessage());
         }
     }
 
-    /** The engine, read-only yet, has applied everything and leads from now on. */
+    /**
+     * Starts treating the engine as the leader. The engine must have applied the entire history and still be read-only.
+     */
     public synchronized void lead(AdminSession session) {
         adopt(session);
         known = values(session);
@@ -158,8 +168,7 @@ public final class GlobalVariables {
     }
 
     /**
-     * Writes down what was set on this engine, which leads and takes writes, since the last call. Returns when a
-     * majority has it.
+     * Records the variables that were set on the writable leader since the last call. Returns when a quorum has them.
      */
     synchronized void record(AdminSession session) {
         if (!leads) {
@@ -168,7 +177,7 @@ public final class GlobalVariables {
         Map<String, String> now = values(session);
         Map<String, @Nullable String> changed = new TreeMap<>();
         now.forEach((name, value) -> {
-            boolean appeared = !known.containsKey(name) && !name.startsWith(PERSISTED); // with a plugin
+            boolean appeared = !known.containsKey(name) && !name.startsWith(PERSISTED); // Added by a plugin.
             if (!value.equals(known.get(name)) && !appeared && isShared(name)) {
                 changed.put(name, value);
             }
@@ -189,7 +198,7 @@ public final class GlobalVariables {
             if (e.getErrorCode() != NO_SUCH_TABLE) {
                 throw new EngineException("cannot store global variables: " + e.getMessage(), e);
             }
-            session.execute(definition()); // somebody has dropped it
+            session.execute(definition()); // The table was dropped.
             write(session, changed);
         }
         log.info("storing global variables for all engines: {}", changed.keySet());
@@ -213,7 +222,10 @@ public final class GlobalVariables {
                 && refused.variable(variable.toUpperCase(Locale.ROOT)).isEmpty();
     }
 
-    /** By names in lower case; what is kept for the next start behind {@link #PERSISTED}. */
+    /**
+     * Returns the global variables, keyed by lower-case name. The keys of persisted values start with
+     * {@link #PERSISTED}.
+     */
     private Map<String, String> values(AdminSession session) {
         Map<String, String> values = new HashMap<>();
         for (Map<String, @Nullable String> row : session.rows("SHOW GLOBAL VARIABLES")) {

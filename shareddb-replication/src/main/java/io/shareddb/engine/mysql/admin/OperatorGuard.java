@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores the operator's account when clients have replaced the grant tables, as a dump of a whole server does, or
- * deleted its rows. It looks twice a second, on a connection that it keeps: the rights of a connection outlive its
- * account. Thread-safe.
+ * Restores the operator's account after a client has deleted its rows or replaced the grant tables, as loading a full
+ * server dump does. The guard polls twice a second on a long-lived connection, because a connection keeps its
+ * privileges after its account is gone. Thread-safe.
  */
 public final class OperatorGuard implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OperatorGuard.class);
@@ -30,16 +30,16 @@ public final class OperatorGuard implements AutoCloseable {
     private final Consumer<AdminSession> restore;
     private final Runnable lockedOut;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private @Nullable List<String> intact; // as the account was first seen; this guard's thread only
+    private @Nullable List<String> intact; // The account's intact state. Guard thread only.
 
     /**
-     * Begins to look.
+     * Starts the guard thread.
      *
-     * @param name of the engine, for people
-     * @param administration connections as the operator's account
-     * @param hosts from where the operator logs in
-     * @param restore makes the account again, without replicating that
-     * @param lockedOut called while the account is lost and no connection is left with which it could be restored
+     * @param name the display name of the engine
+     * @param administration supplies connections that use the operator's account
+     * @param hosts the hosts from which the operator logs in
+     * @param restore recreates the account without replicating the change
+     * @param lockedOut called while the account is missing and no connection remains that could restore it
      */
     public OperatorGuard(
             String name,
@@ -59,12 +59,12 @@ public final class OperatorGuard implements AutoCloseable {
     private void run() {
         while (!isClosed()) {
             try (AdminSession session = AdminSession.open(administration, ANSWER)) {
-                session.discardOnClose(); // its settings are its own
+                session.discardOnClose(); // The session's settings must not leak into the pool.
                 while (!isClosed()) {
                     look(session);
                     pause();
                 }
-            } catch (EngineException e) { // the engine is gone, or about to be
+            } catch (EngineException e) { // The engine is down or shutting down.
                 log.debug("the operator's account cannot be looked after now: {}", e.getMessage());
                 if (isDenied(e) && !isClosed()) {
                     log.error("the engine no longer accepts the operator's account");
@@ -85,14 +85,17 @@ public final class OperatorGuard implements AutoCloseable {
         }
     }
 
-    /** Failure must not cost the connection: another one cannot be had. */
+    /**
+     * Restores the account. A failure must not close the connection, because a new one cannot be opened without the
+     * account.
+     */
     private void restore(AdminSession session) {
         try {
             restore.accept(session);
             intact = describe(session);
             log.info("the engine's accounts were replaced or deleted; restored the operator's account");
         } catch (EngineException e) {
-            describe(session); // fails if the connection is lost
+            describe(session); // Throws if the connection is lost.
             log.warn("the operator's account is lost and cannot be restored yet: {}", e.getMessage());
         }
     }
@@ -106,7 +109,9 @@ public final class OperatorGuard implements AutoCloseable {
         return false;
     }
 
-    /** What the engine has in memory. An account that is not there has no description. */
+    /**
+     * Returns the account's definitions and grants from the engine's memory. A missing account contributes no entries.
+     */
     private List<String> describe(AdminSession session) {
         List<String> all = new ArrayList<>();
         for (String host : hosts) {
@@ -137,7 +142,7 @@ public final class OperatorGuard implements AutoCloseable {
         }
     }
 
-    /** Does not wait for a look that is under way. */
+    /** Stops the guard without waiting for a check in progress. */
     @Override
     public void close() {
         closed.countDown();

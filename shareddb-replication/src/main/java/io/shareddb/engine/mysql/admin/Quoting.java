@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.admin;
 
-/** Literals and names in SQL text, for sessions without {@code NO_BACKSLASH_ESCAPES}. */
+/** Quotes literals and identifiers in SQL text, for sessions without {@code NO_BACKSLASH_ESCAPES}. */
 public final class Quoting {
     private Quoting() {}
 
@@ -12,7 +12,7 @@ public final class Quoting {
         return "`" + name.replace("`", "``") + "`";
     }
 
-    /** {@code user@host}, as the engine's tables write it, or the name of a role. */
+    /** Quotes a role name, or an account in the form {@code user@host} that the engine's tables use. */
     public static String account(String text) {
         int at = text.lastIndexOf('@');
         return at < 0 ? name(text) : name(text.substring(0, at)) + "@" + name(text.substring(at + 1));

@@ -8,25 +8,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends sessions on an engine. Stateless. */
+/** Kills sessions on an engine. Stateless. */
 public final class Sessions {
     private static final Logger log = LoggerFactory.getLogger(Sessions.class);
 
     /**
-     * Everybody's but the engine's own and those that read its binlog; a condition on
-     * {@code information_schema.processlist}.
+     * A condition on {@code information_schema.processlist} that selects client sessions. It excludes the sessions of
+     * the engine itself, the operator and binlog readers.
      */
     public static final String CLIENTS = "user NOT IN ('system user','event_scheduler','mysql.session','"
             + EngineAccess.OPERATOR + "') AND command NOT LIKE 'Binlog Dump%' AND command<>'Daemon'";
 
-    /** Those of operators, whichever: what they capture as well. */
+    /** A condition that selects the sessions of all operators, including their capture connections. */
     public static final String OPERATORS = "user='" + EngineAccess.OPERATOR + "'";
 
     private static final int ERROR_NO_SUCH_THREAD = 1094;
 
     private Sessions() {}
 
-    /** Ends all sessions that {@code condition} names, but for this one. */
+    /** Kills all sessions that match {@code condition}, except for the calling session. */
     public static void end(AdminSession session, String condition) {
         int ended = 0;
         for (Map<String, @Nullable String> row : session.rows(

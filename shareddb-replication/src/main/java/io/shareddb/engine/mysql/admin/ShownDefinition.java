@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code SHOW CREATE}, in which MariaDB leaves binary strings raw. Stateless. */
+/** Reads the output of {@code SHOW CREATE}, in which MariaDB leaves binary strings unescaped. Stateless. */
 public final class ShownDefinition {
     private static final Pattern QUOTED = Pattern.compile("`[^`]*+`|'((?:[^'\\\\]++|''|\\\\.)*+)'", Pattern.DOTALL);
     private static final Pattern ESCAPE = Pattern.compile("['\\\\](.)", Pattern.DOTALL);
@@ -27,9 +27,9 @@ public final class ShownDefinition {
     private ShownDefinition() {}
 
     /**
-     * The definition of a table or view, with hexadecimal literals for strings that are not UTF-8.
+     * Returns the definition of a table or view, with hexadecimal literals for strings that are not UTF-8.
      *
-     * @param object such as {@code TABLE `a`.`b`}
+     * @param object the type and quoted name, such as {@code TABLE `a`.`b`}
      */
     public static String of(AdminSession session, String object) {
         String definition = read(session, object);
@@ -40,7 +40,10 @@ public final class ShownDefinition {
                 : definition;
     }
 
-    /** MariaDB shows each byte of a binary label that is not valid {@code utf8mb3} as a question mark. */
+    /**
+     * Restores the binary labels of an {@code ENUM} or {@code SET} column. MariaDB shows each byte that is not valid
+     * {@code utf8mb3} as a question mark.
+     */
     private static String withExactLabels(AdminSession session, String table, MatchResult column) {
         if (!column.group(3).contains("?") || !session.value("SELECT VERSION()").contains("MariaDB")) {
             return column.group();
@@ -58,7 +61,10 @@ public final class ShownDefinition {
         return "  " + column.group(1) + " " + column.group(2) + "(" + String.join(",", labels) + ")";
     }
 
-    /** Reads a label through a variable of the column's type. Returns a hexadecimal literal, or empty for a text. */
+    /**
+     * Reads a label through a variable of the column's type. Returns a hexadecimal literal, or empty if the label is
+     * text.
+     */
     private static Optional<String> binaryLabel(AdminSession session, String column, String number) {
         session.execute("BEGIN NOT ATOMIC DECLARE v TYPE OF " + column + " DEFAULT " + number
                 + "; SET @shareddb_label = IF(CHARSET(v) = 'binary', HEX(v), ''); END");
@@ -84,7 +90,10 @@ public final class ShownDefinition {
         }
     }
 
-    /** Returns the row of {@code SHOW CREATE}. The engine converts the text from its author's character set. */
+    /**
+     * Returns the row of {@code SHOW CREATE}. The engine converts the text from the character set in which the object
+     * was created.
+     */
     public static Optional<Map<String, @Nullable String>> row(AdminSession session, String object) {
         session.execute("SET character_set_results=utf8mb4");
         try {
@@ -94,13 +103,17 @@ public final class ShownDefinition {
         }
     }
 
-    /** A view's literals are in the character set of its author's connection. Plain hexadecimal would be binary. */
+    /**
+     * Returns the character set introducer for a view's literals, which use the character set of the connection that
+     * created the view. A hexadecimal literal without an introducer would be binary.
+     */
     private static String introducerOf(String collation) {
         return collation.startsWith("utf8") ? "" : "_" + collation.replaceFirst("_.*", "");
     }
 
     /**
-     * The engine puts a space or a symbol before a literal, unless an introducer such as {@code _latin1} precedes it.
+     * Returns whether an introducer such as {@code _latin1} precedes a literal. Otherwise the engine puts a space or a
+     * symbol there.
      */
     private static boolean hasIntroducer(String definition, int literal) {
         return Character.isLetterOrDigit(definition.charAt(literal - 1));

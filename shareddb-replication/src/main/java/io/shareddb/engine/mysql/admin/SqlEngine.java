@@ -18,11 +18,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a role change asks of every engine that speaks SQL, in the words of its family. */
+/** The role change steps that all SQL engines share. {@link Terms} supplies the names that differ between flavors. */
 public abstract class SqlEngine implements Engine {
     private static final Logger log = LoggerFactory.getLogger(SqlEngine.class);
     private static final int APPLIERS = 8;
-    /** What a statement sets is written down at once; this is for what routines and events set. */
+    /**
+     * The leader scans its variables once in this many polls. The scan only catches changes by routines and events,
+     * because changes by statements are recorded immediately.
+     */
     private static final int LOOKS_FOR_VARIABLES = 25;
 
     private static final int WRITERS_TO_GROUP = 4;
@@ -39,16 +42,16 @@ public abstract class SqlEngine implements Engine {
     private int looksAtVariables;
 
     /**
-     * What a family calls things.
+     * The keywords and variable names of one flavor.
      *
      * @param product the engine's name
      * @param replica {@code SLAVE} or {@code REPLICA}, as in {@code STOP REPLICA}
-     * @param appliers variable with the number of threads that apply, besides the one that hands out what they apply
-     * @param oneApplier its value for one that does it alone
-     * @param logUpdates variable that says whether what is applied is in the engine's binlog as well
-     * @param groupCount variable with the number of commits that a group waits for
-     * @param groupMicros variable with the longest time that it waits for them
-     * @param persists whether there is {@code SET PERSIST}
+     * @param appliers the variable for the number of applier threads, excluding the coordinator thread
+     * @param oneApplier the value of that variable for serial apply
+     * @param logUpdates the variable that controls whether applied transactions are also written to the engine's binlog
+     * @param groupCount the variable for the number of commits that a group commit waits for
+     * @param groupMicros the variable for the longest wait of a group commit
+     * @param persists whether the engine supports {@code SET PERSIST}
      */
     public record Terms(
             String product,
@@ -61,10 +64,10 @@ public abstract class SqlEngine implements Engine {
             boolean persists) {}
 
     /**
-     * Connects when it has to.
+     * Creates an instance that connects on demand.
      *
-     * @param sessions of the family
-     * @param refused what clients may not set
+     * @param sessions the session dialect of the flavor
+     * @param refused the variables that clients may not set
      */
     protected SqlEngine(EngineAccess access, Terms terms, SessionDialect sessions, RefusalTable refused) {
         this.access = access;
@@ -73,22 +76,22 @@ public abstract class SqlEngine implements Engine {
         this.variables = new GlobalVariables(refused, terms.persists());
     }
 
-    /** A connection whose statements fail when the engine says nothing for {@link Engine#SILENCE}. */
+    /** Opens a session whose read timeout is {@link Engine#SILENCE}. */
     protected final AdminSession session() {
         return AdminSession.open(access.administration(), SILENCE);
     }
 
-    /** The same for {@link Engine#SILENCE_OF_LEADER}. */
+    /** Opens a session whose read timeout is {@link Engine#SILENCE_OF_LEADER}. */
     protected final AdminSession leadersSession() {
         return AdminSession.open(access.administration(), SILENCE_OF_LEADER);
     }
 
-    /** The same for {@link Engine#SILENCE_OF_CLOSING} after {@code timeout}. */
+    /** Opens a session whose read timeout is {@code timeout} plus {@link Engine#SILENCE_OF_CLOSING}. */
     protected final AdminSession closingSession(Duration timeout) {
         return AdminSession.open(access.administration(), SILENCE_OF_CLOSING.plus(timeout));
     }
 
-    /** Where the engine is. */
+    /** Returns the connection details of the engine. */
     protected final EngineAccess access() {
         return access;
     }
@@ -100,19 +103,19 @@ public abstract class SqlEngine implements Engine {
         }
     }
 
-    /** What the engine says of its applier; empty if it was never told to follow. */
+    /** Returns the engine's replica status, or empty if the engine was never configured to follow. */
     protected final Optional<Map<String, @Nullable String>> replication(AdminSession session) {
         return session.row("SHOW " + terms.replica() + " STATUS");
     }
 
-    /** Whether it applies, as {@code status} says. */
+    /** Returns whether {@code status} shows a running applier. */
     protected final boolean follows(Map<String, @Nullable String> status) {
         String prefix = terms.replica().toLowerCase(Locale.ROOT);
         return AdminSession.text(status, prefix + "_sql_running").equals("Yes")
                 && !AdminSession.text(status, prefix + "_io_running").equals("No");
     }
 
-    /** Why it does not apply, as {@code status} says. */
+    /** Returns the applier's error from {@code status}, or empty if there is none. */
     protected static Optional<String> followError(Map<String, @Nullable String> status) {
         for (String thread : new String[] {"sql", "io"}) {
             if (!AdminSession.text(status, "last_" + thread + "_errno").equals("0")) {
@@ -123,12 +126,12 @@ public abstract class SqlEngine implements Engine {
         return Optional.empty();
     }
 
-    /** Ends applying; nothing happens if there was none. */
+    /** Stops the applier. Does nothing if it is not running. */
     protected final void stop(AdminSession session) {
         session.execute("STOP " + terms.replica());
     }
 
-    /** How many apply from the next start of applying on. */
+    /** Selects serial or parallel apply for the next start of the applier. */
     protected final void appliers(AdminSession session, boolean parallel) {
         session.execute("SET GLOBAL " + terms.appliers() + "=" + (parallel ? APPLIERS : terms.oneApplier()));
     }
@@ -151,7 +154,7 @@ public abstract class SqlEngine implements Engine {
         }
     }
 
-    /** What comes is received meanwhile. */
+    /** Restarts the applier threads. The engine keeps receiving transactions meanwhile. */
     private void restartAppliers(AdminSession session, Runnable whileStopped) {
         ApplierLock.take(session, Duration.ZERO);
         try {
@@ -181,8 +184,9 @@ public abstract class SqlEngine implements Engine {
     }
 
     /**
-     * A follower's position is in InnoDB with its data, so what a power cut takes from it comes again from the log. 2
-     * and not 0 for InnoDB: it costs a write, no sync, and the end of the process alone then loses nothing.
+     * Sets the commit durability for the engine's role. A follower stores its position in InnoDB with its data, so the
+     * log supplies again any transactions that a power loss drops. InnoDB's flush setting is 2 rather than 0: that
+     * costs a write but no sync, and a process crash then loses nothing.
      */
     protected final void durable(AdminSession session, boolean leading) {
         syncCommits(
@@ -204,7 +208,10 @@ public abstract class SqlEngine implements Engine {
         }
     }
 
-    /** The leader's sessions may have switched strict mode off, which their statements do not tell appliers. */
+    /**
+     * Disables InnoDB's strict mode. The leader's sessions may have disabled it, and their statements do not carry that
+     * setting to appliers.
+     */
     protected static void beLenient(AdminSession session) {
         session.execute("SET GLOBAL innodb_strict_mode=OFF");
     }
@@ -224,10 +231,10 @@ public abstract class SqlEngine implements Engine {
         }
     }
 
-    /** The engine is not read-only from now on. */
+    /** Takes the engine out of read-only mode. */
     protected abstract void allowWrites(AdminSession session);
 
-    /** Those that clients have set, here or elsewhere. */
+    /** Returns the global variables that clients have set on any node. */
     protected final GlobalVariables variables() {
         return variables;
     }
@@ -265,8 +272,8 @@ public abstract class SqlEngine implements Engine {
     }
 
     /**
-     * Fewer and larger groups cost fewer syncs and messages. A group waits for all who write at present, the longer the
-     * more they are, 0.7 to 2.6 ms at most; a lone writer must not wait for company.
+     * Configures group commit, because fewer and larger groups need fewer syncs and messages. A group waits for all
+     * current writers, for at most 0.7 to 2.6 ms depending on their number. A single writer must never wait.
      */
     protected final void group(AdminSession session, int writers) {
         int count = writers < WRITERS_TO_GROUP ? 0 : Math.min(writers, MAX_GROUP);
@@ -275,14 +282,14 @@ public abstract class SqlEngine implements Engine {
         session.execute("SET GLOBAL " + terms.groupMicros() + "=" + micros);
     }
 
-    /** Opens a connection for long consistent reads, which gets values as they are stored. The caller closes it. */
+    /** Opens a connection for long consistent reads that returns values as they are stored. The caller closes it. */
     public abstract BulkConnection connectReader() throws IOException;
 
     /**
-     * Begins a consistent read on a leading engine, without making any writer wait.
+     * Begins a consistent read on the leader's engine without blocking any writer.
      *
-     * @param committed the end of the log at the moment of each call
-     * @return exactly what the read sees; empty if that is not known, and another attempt is needed
+     * @param committed supplies the current end of the log
+     * @return the exact position that the read sees, or empty if it is unknown and the caller must retry
      */
     public abstract Optional<EnginePosition> beginRead(BulkConnection reader, Supplier<EnginePosition> committed)
             throws IOException;

@@ -1,28 +1,28 @@
 package io.shareddb.engine.mysql.admin;
 
 /**
- * A table, view or sequence.
+ * Identifies a table, view or sequence.
  *
- * @param type as {@code information_schema.tables} has it
- * @param engine its storage engine; empty for a view
+ * @param type the table type, as in {@code information_schema.tables}
+ * @param engine the storage engine; empty for a view
  */
 public record TableName(String database, String name, String type, String engine) {
-    /** As statements want it. */
+    /** Returns the qualified name, quoted for use in SQL statements. */
     public String quoted() {
         return Quoting.name(database) + "." + Quoting.name(name);
     }
 
-    /** Its rows take part in consistent reads. */
+    /** Returns whether the rows of the table take part in consistent reads. */
     public boolean transactional() {
         return engine.equalsIgnoreCase("InnoDB");
     }
 
-    /** It keeps earlier versions of its rows. */
+    /** Returns whether the table is system-versioned, which means that it keeps earlier versions of its rows. */
     public boolean versioned() {
         return type.equals("SYSTEM VERSIONED");
     }
 
-    /** False for a table that shows the rows of others. */
+    /** Returns false for a table that only exposes the rows of other tables. */
     public boolean storesRows() {
         return !engine.matches("(?i)MRG_MyISAM|FEDERATED|SPIDER");
     }

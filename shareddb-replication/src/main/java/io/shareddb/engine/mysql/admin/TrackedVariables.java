@@ -8,7 +8,7 @@ import java.util.Set;
 /**
  * A value of {@code session_track_system_variables}. Immutable.
  *
- * @param names in lower case
+ * @param names the variable names, in lower case
  */
 public record TrackedVariables(List<String> names) {
     private static final String ALL = "*";
@@ -22,8 +22,11 @@ public record TrackedVariables(List<String> names) {
     }
 
     /**
-     * These and {@code more}, as the engine takes them; {@code *} stands for all. Of two names of one variable, such as
-     * {@code transaction_isolation} and {@code tx_isolation}, the engine reports the first: that is the client's.
+     * Merges {@code more} with these names and returns the list in the engine's syntax, where {@code *} means all
+     * variables.
+     *
+     * <p>If a variable is listed under two names, such as {@code transaction_isolation} and {@code tx_isolation}, the
+     * engine reports the first. The client's names therefore come first.
      */
     public String with(Collection<String> more) {
         if (more.contains(ALL)) {

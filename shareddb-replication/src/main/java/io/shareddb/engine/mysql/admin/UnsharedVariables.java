@@ -9,9 +9,9 @@ import java.util.Locale;
  */
 final class UnsharedVariables {
     /**
-     * One of them.
+     * A pattern for variables that are not shared.
      *
-     * @param name in lower case; with {@code *} at its beginning or end for all that end or begin so
+     * @param name the variable name in lower case; a leading or trailing {@code *} is a wildcard
      */
     private record Exempt(String name, String reason) {
         boolean matches(String variable) {
@@ -46,7 +46,7 @@ final class UnsharedVariables {
 
     private UnsharedVariables() {}
 
-    /** Whether {@code variable} belongs to one engine alone. */
+    /** Returns whether {@code variable} applies to a single engine only. */
     static boolean contains(String variable) {
         String name = variable.toLowerCase(Locale.ROOT);
         return EXEMPT.stream().anyMatch(exempt -> exempt.matches(name));

@@ -3,25 +3,27 @@ package io.shareddb.engine.mysql.capture;
 import io.shareddb.protocol.binlog.EventHeader;
 
 /**
- * Follows the place in the engine's binlog. Events say where they end in 32 bits only, and some not at all, but files
- * may grow beyond 4 GB: lengths are added up, and what events say corrects the sum. One thread.
+ * Tracks the current coordinates in the engine's binlog. Not thread-safe.
+ *
+ * <p>A binlog file may grow beyond 4 GB, but an event reports its end position in 32 bits only, and some events report
+ * none. The tracker therefore adds up the event lengths and corrects the sum with the reported positions.
  */
 final class BinlogOffset {
     private String file = "";
     private long offset;
 
-    /** The following events are in {@code newFile}. */
+    /** Switches to {@code newFile}, which contains the following events. */
     void rotate(String newFile, long newOffset) {
         file = newFile;
         offset = newOffset;
     }
 
-    /** An event of the file came. */
+    /** Advances past an event that is stored in the file. */
     void advance(EventHeader header) {
         set(offset + header.length(), header.nextPosition());
     }
 
-    /** The stream says where it goes on. */
+    /** Corrects the offset with the position at which the stream continues. */
     void correct(EventHeader header) {
         set(offset, header.nextPosition());
     }

@@ -7,13 +7,13 @@ import io.shareddb.protocol.wire.PayloadEncoder;
 import io.shareddb.protocol.wire.SequenceCounter;
 
 /**
- * A place in an engine's binlog, up to which can be acknowledged.
+ * A position in an engine's binlog that can be acknowledged.
  *
- * @param file the file's name
- * @param offset bytes from its start
+ * @param file the name of the binlog file
+ * @param offset the offset from the start of the file, in bytes
  */
 record BinlogPlace(String file, long offset) {
-    /** The acknowledgement, as a packet with sequence number 0. */
+    /** Encodes the acknowledgement of this position as a packet with sequence number 0. */
     ByteBuf acknowledgement(ByteBufAllocator allocator) {
         return PayloadEncoder.frame(allocator, new SemiSyncAck(offset, file), new SequenceCounter());
     }

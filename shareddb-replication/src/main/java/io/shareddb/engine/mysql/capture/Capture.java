@@ -29,17 +29,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the leader's engine as a semi-synchronous replica, puts its transactions into the log, and acknowledges what is
- * committed.
+ * Reads the binlog of the leader's engine as a semi-synchronous replica, appends its transactions to the log, and
+ * acknowledges them once they are committed.
  *
- * <p>One per leadership: {@link #connect}, then {@link #open} the epoch, then let the engine write. A lost connection
- * is made again by itself, from the last transaction that was captured. It ends for good when the log refuses, when the
- * engine's stream breaks a rule, when the same transaction cannot be read three times, or when the engine refuses us;
- * then the listener hears of it, once, and this node must not lead any more.
+ * <p>Each leadership uses one instance: call {@link #connect}, then {@link #open} the epoch, then make the engine
+ * writable. After a lost connection, the capture reconnects and resumes from the last captured transaction.
  *
- * <p>Thread-safe. All of it runs on one event loop, but that commits are acknowledged from the log's thread.
+ * <p>The capture terminates if the log rejects an append, the binlog stream violates a rule, the same transaction fails
+ * to be read three times, or the engine refuses the capture. The listener is then notified once, and this node must
+ * step down.
+ *
+ * <p>Thread-safe. All work runs on one event loop, except that commits are acknowledged from the log's thread.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failed connections and writes close the channel, which is heard of
+@SuppressWarnings("FutureReturnValueIgnored") // A failed connect or write closes the channel, and the close is handled.
 public final class Capture implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Capture.class);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -71,15 +73,17 @@ public final class Capture implements AutoCloseable {
     private volatile long committedCount;
 
     /**
-     * What a new connection may acknowledge before it has brought anything.
+     * The start of a new stream, which can be acknowledged before the stream has delivered any transaction.
      *
-     * @param after how many transactions must be committed before
+     * @param after the number of transactions that must be committed first
      */
     private record StartPlace(CaptureStream stream, BinlogPlace place, long after) {}
 
     /**
-     * @param group of NIO event loops; one of them is used, best the log's own ({@code NettyLogTransport.loop})
-     * @param onEnded hears why the capture ended by itself; on any thread, must not block
+     * Creates a capture that is not connected yet.
+     *
+     * @param group NIO event loops, of which one is used; preferably the log's own ({@code NettyLogTransport.loop})
+     * @param onEnded receives the cause if the capture terminates by itself; called on any thread and must not block
      */
     public Capture(
             CaptureConfig config,
@@ -95,10 +99,11 @@ public final class Capture implements AutoCloseable {
     }
 
     /**
-     * Connects. Once.
+     * Connects to the engine. This method may be called only once.
      *
-     * @param from what is in the log already
-     * @return completes when the engine waits for our acknowledgements; fails if it cannot be connected to
+     * @param from the position up to which the log already contains the engine's transactions
+     * @return a stage that completes once the engine waits for acknowledgements, or fails if no connection can be
+     *     established
      */
     public CompletionStage<Void> connect(EnginePosition from) {
         EnginePosition own = config.family().position(from.text());
@@ -110,10 +115,10 @@ public final class Capture implements AutoCloseable {
     }
 
     /**
-     * Opens the epoch; after {@link #connect}.
+     * Opens the epoch. Call this method after {@link #connect}.
      *
-     * @param base what the engine holds: the end of the committed history
-     * @return where the epoch opened in the log; from then on transactions are committed
+     * @param base the engine's position, which is the end of the committed history
+     * @return the log position at which the epoch was opened; transactions are committed from then on
      */
     public CompletionStage<Position> open(long term, NodeId leader, EnginePosition base) {
         ByteBuffer newFormat = format;
@@ -124,12 +129,12 @@ public final class Capture implements AutoCloseable {
                 term, config.clock().millis(), config.family().name(), leader, engineVersion, base, newFormat));
     }
 
-    /** Where the time of commits goes. */
+    /** Returns the latencies of the stages of a commit. */
     public CommitTimings timings() {
         return timings;
     }
 
-    /** Everything that was captured is committed. */
+    /** Returns whether all captured transactions are committed. */
     public boolean isIdle() {
         return writer.isIdle();
     }
@@ -211,7 +216,9 @@ public final class Capture implements AutoCloseable {
         onEnded.accept(cause);
     }
 
-    /** Stops; transactions that are on their way may still commit, nothing is acknowledged any more. Does not wait. */
+    /**
+     * Stops the capture without waiting. Transactions in flight may still commit, but they are no longer acknowledged.
+     */
     @Override
     public void close() {
         writer.close();
@@ -226,7 +233,7 @@ public final class Capture implements AutoCloseable {
         });
     }
 
-    /** What streams bring; event loop. */
+    /** Handles the callbacks of streams, on the event loop. */
     private final class Incoming implements CaptureStream.Owner {
         @Override
         public void onFormat(CaptureStream stream, ByteBuffer newFormat) {
@@ -274,7 +281,7 @@ public final class Capture implements AutoCloseable {
         }
     }
 
-    /** What the log says; the log's thread. */
+    /** Handles the callbacks of the log, on the log's thread. */
     private final class Committer implements EpochWriter.Listener<CapturedTransaction> {
         @Override
         public void onCommitted(List<CapturedTransaction> transactions, long appendedNanos) {
@@ -308,8 +315,9 @@ public final class Capture implements AutoCloseable {
     }
 
     /**
-     * A commit whose acknowledgement got lost with its connection is not sent again to one that says that it has it:
-     * what releases it is an acknowledgement of the place where the new stream starts.
+     * Acknowledges the start of a new stream once all earlier transactions are committed. An acknowledgement can be
+     * lost with its connection, and after a reconnect the engine does not resend transactions that were already
+     * captured. Only an acknowledgement of the start position releases the commits that are still waiting.
      */
     private void acknowledgeStart(long nanos) {
         StartPlace waiting = start;

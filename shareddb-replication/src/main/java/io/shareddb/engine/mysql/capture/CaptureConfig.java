@@ -10,15 +10,15 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How an engine is captured.
+ * The configuration of a {@link Capture}.
  *
- * @param family what kind of engine it is
- * @param addresses where it is, the one to be tried first in front
- * @param account may replicate
- * @param heartbeat how often an idle engine says that it lives; the connection is given up after five times that
- * @param maxInFlight how many batches may be on their way into the log at once
- * @param maxQueuedBytes how much may be captured and not committed, before the engine is not read from any more
- * @param clock timestamps of transactions
+ * @param family the engine's flavor
+ * @param addresses the engine's addresses, in the order in which they are tried
+ * @param account an account with replication privileges
+ * @param heartbeat the interval at which an idle engine sends heartbeats; the connection times out after five intervals
+ * @param maxInFlight the maximum number of batches that are being appended to the log at once
+ * @param maxQueuedBytes the amount of captured but uncommitted data at which reading from the engine pauses
+ * @param clock the source of transaction timestamps
  */
 public record CaptureConfig(
         MySqlFlavor family,
@@ -28,12 +28,18 @@ public record CaptureConfig(
         int maxInFlight,
         long maxQueuedBytes,
         Clock clock) {
-    /** Server id that the capture goes by: above that of an engine that does not lead, below those that engines get. */
+    /**
+     * The server id of the capture. It is above the id of an engine that does not lead, and below the ids that are
+     * assigned to engines.
+     */
     static final long REPLICA_ID = 3;
 
     static final int SILENT_HEARTBEATS = 5;
 
-    /** Heartbeats each second, two batches in flight, and what a log takes at once. */
+    /**
+     * Returns the default configuration: one heartbeat per second, two batches in flight, and the log's default queue
+     * size.
+     */
     public static CaptureConfig of(MySqlFlavor family, EngineAccess engine) {
         return new CaptureConfig(
                 family,

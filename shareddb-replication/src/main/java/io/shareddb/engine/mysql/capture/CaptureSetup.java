@@ -20,9 +20,10 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * From the login to the dump command: one statement after the other, then makes place for the stream. Event loop only.
+ * Sends the commands from the login to the dump command, one at a time, and then replaces itself with the stream in the
+ * pipeline. Event loop only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 final class CaptureSetup extends ChannelInboundHandlerAdapter {
     private static final int COM_QUERY = 3;
 

@@ -18,10 +18,10 @@ import java.time.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection's stream of events: finds transactions in it and hands them on. Event loop only, but for
- * {@link #acknowledge}.
+ * Finds the transactions in the binlog events of one connection and passes them to a listener. Event loop only, unless
+ * a method states otherwise.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+@SuppressWarnings("FutureReturnValueIgnored") // A failed write closes the channel; channelInactive handles it.
 final class CaptureStream extends ChannelInboundHandlerAdapter implements EventSink {
     private final long connection;
     private final Owner owner;
@@ -39,24 +39,27 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
     private long beginNanos;
     private @Nullable Throwable failure;
 
-    /** Who has the connection; called on the event loop. */
+    /** Receives the output of a stream. All methods are called on the event loop. */
     interface Owner {
-        /** The engine told how it writes events: it is ready, and waits for acknowledgements from now on. */
+        /**
+         * Called with the engine's format description event. The engine is ready and waits for acknowledgements from
+         * now on.
+         */
         void onFormat(CaptureStream stream, ByteBuffer format);
 
-        /** Everything up to {@code place} was captured before. */
+        /** Called with the start of the stream. Everything up to {@code place} was captured earlier. */
         void onStart(CaptureStream stream, BinlogPlace place);
 
-        /** A piece of a transaction; false if nothing more should be read for now. */
+        /** Called with the next fragment of a transaction. Returns false to pause reading. */
         boolean onFragment(CaptureStream stream, Fragment fragment, @Nullable CapturedTransaction complete);
 
-        /** Whether there is room again after {@link #onFragment} said that there is none. */
+        /** Returns whether there is capacity again after {@link #onFragment} returned false. */
         boolean hasRoom(CaptureStream stream);
 
-        /** What has arrived was handed out: do not wait for more. */
+        /** Called when all received data has been delivered. The listener should flush instead of waiting for more. */
         void onPause();
 
-        /** The connection is gone. */
+        /** Called when the connection is closed. */
         void onClosed(CaptureStream stream, Throwable cause);
     }
 
@@ -88,13 +91,13 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
     private void hand(Fragment fragment, @Nullable CapturedTransaction complete) {
         if (!owner.onFragment(this, fragment, complete)) {
             channel.config().setAutoRead(false);
-            if (owner.hasRoom(this)) { // by now; resume() came from another thread, before reading was stopped
+            if (owner.hasRoom(this)) { // Another thread called resume() before reading was paused.
                 resume();
             }
         }
     }
 
-    /** Reads again. Any thread. */
+    /** Resumes reading. Any thread. */
     void resume() {
         channel.config().setAutoRead(true);
     }
@@ -112,7 +115,7 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
         channel.close();
     }
 
-    // ---- events
+    // ---- Binlog events
 
     @Override
     public void begin(EventHeader newHeader, ByteBuf visible, boolean acknowledgeWanted) {
@@ -139,7 +142,13 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
         }
     }
 
-    /** <pre>ROTATE event, body: int&lt;8&gt; offset | name of the file</pre> */
+    /**
+     * Handles a {@code ROTATE} event, which has this body:
+     *
+     * <pre>
+     * int&lt;8&gt; offset | file name
+     * </pre>
+     */
     private void rotate(ByteBuf event) {
         int body = event.readerIndex() + EventHeader.BYTES;
         String file = event.toString(body + 8, event.writerIndex() - body - 8, StandardCharsets.UTF_8);
@@ -169,7 +178,7 @@ final class CaptureStream extends ChannelInboundHandlerAdapter implements EventS
         }
     }
 
-    // ---- the channel
+    // ---- Channel events
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {

@@ -3,14 +3,14 @@ package io.shareddb.engine.mysql.capture;
 import io.shareddb.log.position.Gtid;
 
 /**
- * A transaction on its way into the log.
+ * A captured transaction that is not committed yet.
  *
  * @param connection the number of the connection that delivered the transaction
- * @param gtid its identity
- * @param end where it ends in the engine's binlog
- * @param wanted the engine waits for the acknowledgement
- * @param beginNanos when its first event came, by {@link System#nanoTime}
- * @param completeNanos when its last event came
+ * @param gtid the GTID of the transaction
+ * @param end the end of the transaction in the engine's binlog
+ * @param wanted whether the engine waits for an acknowledgement
+ * @param beginNanos the arrival time of the first event, from {@link System#nanoTime}
+ * @param completeNanos the arrival time of the last event
  */
 record CapturedTransaction(
         long connection, Gtid gtid, BinlogPlace end, boolean wanted, long beginNanos, long completeNanos) {}

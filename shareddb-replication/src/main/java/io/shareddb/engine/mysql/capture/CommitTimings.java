@@ -2,17 +2,27 @@ package io.shareddb.engine.mysql.capture;
 
 import org.HdrHistogram.Histogram;
 
-/** Where the time of a commit goes: copies of histograms in microseconds, since start. Thread-safe to ask for. */
+/**
+ * The latencies of the stages of a commit. Each method returns a copy of a histogram with all values since the start,
+ * in microseconds. Thread-safe.
+ */
 public interface CommitTimings {
-    /** From the arrival of a transaction's first event to that of its last. */
+    /** Returns the time from the arrival of a transaction's first event to the arrival of its last event. */
     Histogram receive();
 
-    /** From there until it was handed to the log: it waited for earlier ones. */
+    /**
+     * Returns the time for which a received transaction waited behind earlier ones before it was appended to the log.
+     */
     Histogram queue();
 
-    /** From there until a majority had it on disk and this node's archive had it. */
+    /**
+     * Returns the time from the append until a quorum had the transaction on disk and this node's archive contained it.
+     */
     Histogram log();
 
-    /** From there until the acknowledgement was written to the engine's socket; one value per acknowledgement. */
+    /**
+     * Returns the time from the commit until the acknowledgement was written to the engine's socket. The histogram has
+     * one value per acknowledgement.
+     */
     Histogram acknowledge();
 }

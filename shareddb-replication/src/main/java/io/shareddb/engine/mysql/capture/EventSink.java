@@ -3,19 +3,23 @@ package io.shareddb.engine.mysql.capture;
 import io.netty.buffer.ByteBuf;
 import io.shareddb.protocol.binlog.EventHeader;
 
-/** Gets the events of a stream, long ones in pieces. Event loop only. */
+/** Receives the events of a binlog stream. Long events arrive in chunks. Event loop only. */
 interface EventSink {
     /**
-     * An event begins.
+     * Called at the start of an event.
      *
-     * @param visible its beginning with the header, without the checksum, all of it if it is short; stays the caller's
-     * @param acknowledge the engine wants an acknowledgement for it
+     * @param visible the first bytes of the event, or all of a short event, with the header and without the checksum;
+     *     stays the caller's
+     * @param acknowledge whether the engine requests an acknowledgement for the event
      */
     void begin(EventHeader header, ByteBuf visible, boolean acknowledge);
 
-    /** Its bytes with the header, in order, piece by piece; stays the caller's. The checksum comes along. */
+    /**
+     * Called with each chunk of the event in order, including the header and the checksum. The buffer stays the
+     * caller's.
+     */
     void bytes(ByteBuf piece);
 
-    /** It is complete and its checksum was right. */
+    /** Called when the event is complete and its checksum is valid. */
     void end();
 }

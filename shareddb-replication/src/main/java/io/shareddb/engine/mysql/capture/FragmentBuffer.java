@@ -4,20 +4,26 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Collects the bytes of one fragment. One thread. */
+/** Accumulates the bytes of one fragment. Not thread-safe. */
 final class FragmentBuffer {
     private static final int INITIAL_BYTES = 4 << 10;
 
-    /** What is as large as this is handed out as it is, not copied. */
+    /** The size from which the array itself is handed to the caller instead of a copy. */
     private static final int LARGE_BYTES = 64 << 10;
 
     private byte[] content = new byte[INITIAL_BYTES];
     private int size;
 
-    /** Of the last array that was handed out: the next fragment of the same transaction is likely to be as large. */
+    /**
+     * The size of the last array that was handed to the caller. The next fragment of the same transaction is likely to
+     * be as large.
+     */
     private int expectedBytes = INITIAL_BYTES;
 
-    /** Moves bytes here, at most so many that {@code maxBytes} are in it; {@code source} stays the caller's. */
+    /**
+     * Moves bytes from {@code source} until this buffer holds at most {@code maxBytes}. {@code source} stays the
+     * caller's.
+     */
     void append(ByteBuf source, int maxBytes) {
         int length = Math.min(source.readableBytes(), maxBytes - size);
         if (size + length > content.length) {
@@ -32,17 +38,17 @@ final class FragmentBuffer {
         return size;
     }
 
-    /** What was collected, still here. */
+    /** Returns a view of the accumulated bytes, which remain in this buffer. */
     ByteBuffer view() {
         return ByteBuffer.wrap(content, 0, size);
     }
 
-    /** Begins again; the next fragment is likely to be as large. */
+    /** Empties the buffer but keeps its capacity, because the next fragment is likely to be as large. */
     void reset() {
         size = 0;
     }
 
-    /** What was collected; this buffer is empty afterwards. */
+    /** Returns the accumulated bytes and empties the buffer. */
     ByteBuffer take() {
         ByteBuffer taken;
         if (size < LARGE_BYTES) {
@@ -56,7 +62,7 @@ final class FragmentBuffer {
         return taken;
     }
 
-    /** Forgets everything, also that the last transaction was large. */
+    /** Empties the buffer and releases the capacity that a large transaction needed. */
     void clear() {
         size = 0;
         expectedBytes = INITIAL_BYTES;

@@ -6,23 +6,23 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 
-/** Whether a lost stream of the engine's binlog is worth another connection, and when. Event loop only. */
+/** Decides whether and when the capture reconnects after it has lost the binlog stream. Event loop only. */
 final class ReconnectPolicy {
     private static final Duration MIN_DELAY = Duration.ofMillis(20);
     private static final Duration MAX_DELAY = Duration.ofSeconds(1);
 
-    /** The engine goes down, or has too many connections. */
+    /** The errors which mean that the engine is shutting down or has too many connections. */
     private static final Set<Integer> PASSING_ERRORS = Set.of(1040, 1053, 1077, 1079, 1129, 1927);
 
-    /** So often in a row the same transaction may fail to be read; then it never will. */
+    /** The number of consecutive failures to read the same transaction after which the failure counts as permanent. */
     static final int MAX_FAULTS = 3;
 
     private Duration delay = MIN_DELAY;
     private int faults;
 
     /**
-     * Tells the end of a stream; true if another one would end in the same way, so that this node must not lead any
-     * more.
+     * Records why a stream terminated. Returns true if a new stream would fail in the same way, in which case this node
+     * must step down.
      */
     boolean isFinal(Throwable cause) {
         if (cause instanceof SqlException refused) {
@@ -31,25 +31,25 @@ final class ReconnectPolicy {
         if (cause instanceof EngineException) {
             return true;
         }
-        if (!(cause instanceof IOException)) { // what the engine sent cannot be read, or not by this program
+        if (!(cause instanceof IOException)) { // The engine sent data that this program cannot read.
             faults++;
         }
         return faults >= MAX_FAULTS;
     }
 
-    /** How long to wait before the next attempt. */
+    /** Returns the delay before the next attempt. */
     Duration nextDelay() {
         Duration now = delay;
         delay = delay.multipliedBy(2).compareTo(MAX_DELAY) < 0 ? delay.multipliedBy(2) : MAX_DELAY;
         return now;
     }
 
-    /** The engine streams again. */
+    /** Resets the delay after the engine has resumed streaming. */
     void connected() {
         delay = MIN_DELAY;
     }
 
-    /** A whole transaction was read. */
+    /** Resets the failure count after a complete transaction was read. */
     void progressed() {
         faults = 0;
     }

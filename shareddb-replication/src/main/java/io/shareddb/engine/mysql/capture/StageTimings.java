@@ -4,14 +4,14 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** Thread-safe. */
+/** Records the latencies of the stages of a commit. Thread-safe. */
 final class StageTimings implements CommitTimings {
     private final StageHistogram receive = new StageHistogram();
     private final StageHistogram queue = new StageHistogram();
     private final StageHistogram log = new StageHistogram();
     private final StageHistogram acknowledge = new StageHistogram();
 
-    /** Times of one transaction by {@link System#nanoTime}. */
+    /** Records the latencies of one transaction. The times come from {@link System#nanoTime}. */
     void committed(CapturedTransaction transaction, long appendedNanos, long committedNanos) {
         receive.record(transaction.completeNanos() - transaction.beginNanos());
         queue.record(appendedNanos - transaction.completeNanos());
@@ -42,7 +42,7 @@ final class StageTimings implements CommitTimings {
         return acknowledge.copy();
     }
 
-    /** One stage's durations in microseconds, 1 to an hour. Thread-safe; recording does not wait. */
+    /** The durations of one stage, from 1 microsecond to one hour. Thread-safe; recording is wait-free. */
     private static final class StageHistogram {
         private static final long MAX_MICROS = TimeUnit.HOURS.toMicros(1);
 
@@ -53,7 +53,7 @@ final class StageTimings implements CommitTimings {
             recorder.recordValue(Math.min(MAX_MICROS, Math.max(0, nanos / 1000)));
         }
 
-        /** A copy of everything since start. */
+        /** Returns a copy of all values recorded since the start. */
         synchronized Histogram copy() {
             total.add(recorder.getIntervalHistogram());
             return total.copy();

@@ -16,16 +16,16 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the stream that answers a dump command, with semi-synchronous replication on. Keeps at most 64 KB of it. Event
- * loop only.
+ * Decodes the response to a dump command with semi-synchronous replication enabled. Buffers at most 64 KB. Event loop
+ * only.
  *
  * <pre>
  * payload: 00 | EF | int&lt;1&gt; 01: acknowledge | event       FF: error       FE: end of stream
- * event:   header | body | int&lt;4&gt; CRC-32, little endian, if the format description says so
+ * event:   header | body | int&lt;4&gt; CRC-32, little endian, if the format description enables it
  * </pre>
  *
- * Payloads of 16 MB and more come in several packets. Sequence numbers are not looked at: engines start over with each
- * wish for an acknowledgement, and events have checksums.
+ * <p>A payload of 16 MB or more spans several packets. Packet sequence numbers are not checked, because engines reset
+ * them with each request for an acknowledgement, and events have checksums.
  */
 final class StreamDecoder extends ByteToMessageDecoder {
     private static final int CHECKSUM_BYTES = 4;
@@ -55,7 +55,7 @@ final class StreamDecoder extends ByteToMessageDecoder {
             in.skipBytes(in.readableBytes());
             return;
         }
-        failed = true; // unless this returns
+        failed = true; // Stays set if decoding throws.
         if (event != null) {
             readBody(in);
         } else {
@@ -65,8 +65,9 @@ final class StreamDecoder extends ByteToMessageDecoder {
     }
 
     /**
-     * Not the superclass's: that one asks for more to read when nothing was passed on to the next handler, which here
-     * is never, also when reading is switched off because too much waits for the log.
+     * Replaces the superclass's method, which requests another read if no message was passed to the next handler. This
+     * decoder never passes messages on, so that method would keep reading even while backpressure from the log has
+     * disabled auto-read.
      */
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
@@ -166,7 +167,7 @@ final class StreamDecoder extends ByteToMessageDecoder {
         return true;
     }
 
-    /** A payload whose last packet was full is followed by an empty one. */
+    /** Consumes the end of the payload. If the last packet of a payload is full, an empty packet follows. */
     private boolean finishPayload(ByteBuf in) {
         if (packetRemaining != 0) {
             throw new MalformedPacketException(packetRemaining + " bytes follow a binlog event in its packet");
@@ -174,7 +175,7 @@ final class StreamDecoder extends ByteToMessageDecoder {
         return !payloadContinues || (nextPacket(in) && finishPayload(in));
     }
 
-    /** Adds a piece to the checksum; the last four bytes of the event are the one that is expected. */
+    /** Adds a chunk to the checksum. The last four bytes of the event contain the expected checksum. */
     private void check(ByteBuf piece) {
         int length = piece.readableBytes();
         long behind = eventRemaining - length;
@@ -198,7 +199,7 @@ final class StreamDecoder extends ByteToMessageDecoder {
         sink.end();
     }
 
-    /** Whether events come with checksums, by the last format description. */
+    /** Returns whether events have checksums, according to the last format description. */
     boolean checksums() {
         return checksums;
     }

@@ -10,12 +10,12 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes fragments of the events of one transaction after the other. Events that come without a checksum get one, so
- * that all in the log have it. One thread.
+ * Splits the events of successive transactions into fragments. Adds a checksum to events that lack one, so that every
+ * event in the log has a checksum. Not thread-safe.
  */
 final class TransactionAssembler {
     private static final int CHECKSUM_BYTES = 4;
-    /** Where fragments go. */
+    /** Receives the fragments. */
     interface Output {
         void add(Fragment fragment, @Nullable CapturedTransaction complete);
     }
@@ -59,7 +59,7 @@ final class TransactionAssembler {
         }
     }
 
-    /** {@code piece} stays the caller's. */
+    /** Appends a chunk of the current event. {@code piece} stays the caller's. */
     void bytes(ByteBuf piece) {
         ByteBuf rest = piece.slice();
         if (addChecksum) {
@@ -98,7 +98,7 @@ final class TransactionAssembler {
     private void cut(@Nullable CapturedTransaction complete) {
         Fragment compressed = fragment(complete != null, buffer.view()).compressed();
         if (compressed.isCompressed()) {
-            buffer.reset(); // a copy leaves: the bytes can be written over
+            buffer.reset(); // The compressed fragment is a copy, so the buffer can be reused.
             output.add(compressed, complete);
         } else {
             output.add(fragment(complete != null, buffer.take()), complete);

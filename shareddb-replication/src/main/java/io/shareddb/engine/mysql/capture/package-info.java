@@ -1,4 +1,4 @@
-/** Leader side: from the engine's binlog into the log. */
+/** The leader's side of replication, which reads transactions from the engine's binlog and appends them to the log. */
 @NullMarked
 package io.shareddb.engine.mysql.capture;
 

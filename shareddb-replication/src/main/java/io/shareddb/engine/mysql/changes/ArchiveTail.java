@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the history for a reader. One thread, which must never be interrupted. */
+/** Tails the transaction history for one reader. Confined to one thread, which must never be interrupted. */
 public final class ArchiveTail implements AutoCloseable {
     private static final Duration WAIT = Duration.ofMillis(200);
 
@@ -20,10 +20,11 @@ public final class ArchiveTail implements AutoCloseable {
     }
 
     /**
-     * Waits until this node has transaction {@code seq}, which a reader may know from another node. It polls: a
-     * waiter for a number that never comes would stay in the archive.
+     * Waits until this node has transaction {@code seq}, whose number a reader may have obtained from another node.
+     * This method polls, because a registered waiter for a number that is never reached would stay in the archive
+     * forever.
      *
-     * @return false if it has not in time
+     * @return false on timeout
      */
     public static boolean await(TransactionArchive archive, long seq, Duration limit) throws InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
@@ -37,9 +38,9 @@ public final class ArchiveTail implements AutoCloseable {
     }
 
     /**
-     * The next transaction; null if none came for a moment.
+     * Returns the next transaction, or null if none arrives within a short timeout.
      *
-     * @param output flushed before waiting
+     * @param output the reader's output, which is flushed before waiting
      * @throws IOException if the log was closed
      */
     public @Nullable TransactionRecord next(Flushable output) throws IOException, InterruptedException {

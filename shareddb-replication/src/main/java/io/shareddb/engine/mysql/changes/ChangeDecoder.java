@@ -22,23 +22,23 @@ public final class ChangeDecoder {
     private static final int LARGE_EVENT_BYTES = 256 << 10;
     private static final int WAIT_SECONDS = 60;
 
-    /** All readers reach a large row at the same moment. */
+    /** Limits the concurrent decoding of large events, because all readers reach a large row at the same moment. */
     private final Semaphore largeEvents = new Semaphore(1, true);
 
-    /** Hears what a transaction did, in order. */
+    /** Receives the changes of a transaction, in order. */
     public interface Listener {
         void row(TableMapEvent table, RowsEvent.Change change) throws IOException;
 
         void statement(LoggedSql statement) throws IOException;
 
-        /** Changes that cannot be shown; {@code table} is null if it is not known. */
+        /** Called for changes that cannot be decoded. {@code table} is null if the table is unknown. */
         void omitted(@Nullable TableMapEvent table, String reason) throws IOException;
     }
 
     /**
-     * Tells {@code listener} what passes {@code filter}. Reads files.
+     * Passes the changes that match {@code filter} to {@code listener}. Performs file I/O.
      *
-     * @return whether the transaction only prepares its changes, for a later {@code XA COMMIT}
+     * @return whether the transaction only prepares its changes for a later {@code XA COMMIT}
      */
     public boolean decode(TransactionRecord transaction, TableFilter filter, Listener listener)
             throws IOException, InterruptedException {

@@ -16,17 +16,17 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the binlog events of a stored transaction, whose pieces may be cut anywhere. The cursor copies only the
- * part of an event that the caller requests, so events may be larger than the heap. Not thread-safe.
+ * Iterates over the binlog events of a stored transaction, whose chunks may be split at any byte. The cursor copies
+ * only the part of an event that the caller requests, so events may be larger than the heap. Not thread-safe.
  */
 public final class EventCursor {
-    /** How much of a statement's event is read. */
+    /** The maximum number of bytes that are read of a query event. */
     static final int MAX_STATEMENT_BYTES = 1 << 20;
 
     /** The size of the largest event that is decoded. An event holds whole rows, so its size has no useful bound. */
     private static final int MAX_DECODED_BYTES = 4 << 20;
 
-    /** In table maps and events with rows, behind the table's id. */
+    /** The offset of the flags in table map and rows events, which follow the table id. */
     private static final int FLAGS = EventHeader.BYTES + 6;
 
     private static final int STATEMENT_END = 1;
@@ -43,7 +43,7 @@ public final class EventCursor {
     private long end;
     private long read;
 
-    /** Placed before the first event. */
+    /** Creates a cursor before the first event. */
     public EventCursor(TransactionRecord transaction) {
         this(transaction, null);
     }
@@ -61,7 +61,7 @@ public final class EventCursor {
         this.reusedHead = reusedHead;
     }
 
-    /** Moves to the next event; false at the end. Reads files. */
+    /** Moves to the next event and returns false if there is none. Performs file I/O. */
     public boolean next() {
         if (isLast()) {
             return false;
@@ -78,22 +78,22 @@ public final class EventCursor {
         return true;
     }
 
-    /** One of {@link io.shareddb.protocol.binlog.EventType}. */
+    /** Returns the event type, a constant of {@link io.shareddb.protocol.binlog.EventType}. */
     public int type() {
         return EventHeader.type(head);
     }
 
-    /** Bytes of the transaction before this event. */
+    /** Returns the byte offset in the transaction at which this event starts. */
     public long start() {
         return start;
     }
 
-    /** Bytes of the transaction up to the end of this event. */
+    /** Returns the byte offset in the transaction at which this event ends. */
     public long end() {
         return end;
     }
 
-    /** Bytes of this event, with its checksum. */
+    /** Returns the length of this event in bytes, including its checksum. */
     public long length() {
         return end - start;
     }
@@ -111,19 +111,22 @@ public final class EventCursor {
         return RowsEvent.kind(type()) != null || type() == EventType.PARTIAL_UPDATE_ROWS;
     }
 
-    /** What was read of the event, at least its header. A copy of the log's bytes, which may be changed. */
+    /**
+     * Returns the bytes of the event that were read so far, which include at least the header. The buffer is a copy of
+     * the log's bytes and may be modified.
+     */
     public ByteBuf head() {
         return head;
     }
 
-    /** Reads all of the event into memory; mind its {@link #length}. */
+    /** Reads the entire event into memory. Callers should check {@link #length} first. */
     public ByteBuf whole() {
         return fill(Math.toIntExact(length()));
     }
 
     /**
-     * Returns the whole event, which the caller must not modify. Unlike {@link #whole}, this method copies the event
-     * only if it spans several pieces.
+     * Returns the entire event, which the caller must not modify. Unlike {@link #whole}, this method copies the event
+     * only if it spans several chunks.
      */
     public ByteBuf view() {
         long offset = piece.position() - (read - start);
@@ -133,33 +136,36 @@ public final class EventCursor {
         return whole().slice();
     }
 
-    /** Of a table map or an event with rows. */
+    /** Returns the table id of a table map or rows event. */
     public long tableId() {
         return fill(FLAGS + 2).getLongLE(EventHeader.BYTES) & 0xffff_ffff_ffffL;
     }
 
-    /** Of a table map. */
+    /** Returns the database name of a table map event. */
     public String database() {
         int bytes = fill(FLAGS + 3).getUnsignedByte(FLAGS + 2);
         return fill(FLAGS + 3 + bytes).toString(FLAGS + 3, bytes, StandardCharsets.UTF_8);
     }
 
-    /** Whether these rows are the last of their statement. */
+    /** Returns whether this rows event is the last of its statement. */
     public boolean endsStatement() {
         return (fill(FLAGS + 2).getByte(FLAGS) & STATEMENT_END) != 0;
     }
 
-    /** Marks these rows as the last of their statement, in {@link #head}. */
+    /** Marks this rows event as the last of its statement, by setting the flag in {@link #head}. */
     public void endStatement() {
         fill(FLAGS + 2).setByte(FLAGS, head.getByte(FLAGS) | STATEMENT_END);
     }
 
-    /** Whether it ends the first of two phases. MySQL logs {@code XA COMMIT … ONE PHASE} as the same event, flagged. */
+    /**
+     * Returns whether this event completes the first phase of a two-phase commit. MySQL logs {@code XA COMMIT … ONE
+     * PHASE} as the same event type, with a flag.
+     */
     boolean onlyPrepares() {
         return type() == EventType.XA_PREPARE && !whole().getBoolean(EventHeader.BYTES);
     }
 
-    /** Of a query event; its first megabyte. */
+    /** Returns the statement of a query event, truncated to the first megabyte of the event. */
     public LoggedSql statement() {
         int bytes = (int) Math.min(length(), MAX_STATEMENT_BYTES);
         QueryEvent query = QueryEvent.read(fill(bytes).setIntLE(LENGTH, bytes), Checksum.CRC32);
@@ -177,7 +183,10 @@ public final class EventCursor {
         return head;
     }
 
-    /** The next one to {@code maxBytes} bytes behind {@link #head}. Nothing else can be read of this event then. */
+    /**
+     * Consumes and returns between 1 and {@code maxBytes} of the bytes that follow {@link #head}. Afterwards, the other
+     * methods cannot read further into this event.
+     */
     public ByteBuffer take(long maxBytes) {
         while (!piece.hasRemaining()) {
             if (!pieces.hasNext()) {

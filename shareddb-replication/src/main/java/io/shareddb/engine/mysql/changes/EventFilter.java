@@ -8,9 +8,11 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Decides which events of one transaction a binlog reader gets: none of system databases, and no statement texts that
- * accompany rows. One statement may change tables of both kinds, so it is read ahead to find its last visible rows,
- * which have to end it. One thread.
+ * Decides which events of one transaction are sent to a binlog reader. Events of system databases and the statement
+ * texts that accompany rows are dropped. Not thread-safe.
+ *
+ * <p>One statement may change both system and user tables. The filter therefore reads ahead to the statement's last
+ * visible rows event, which must be marked as the end of the statement.
  */
 public final class EventFilter {
     private static final Set<Integer> HARMLESS = Set.of(
@@ -30,21 +32,25 @@ public final class EventFilter {
     private final Set<Long> visibleTables = new HashSet<>();
     private long lastVisibleRows = NONE;
 
-    /** @param accounts whether the reader may see statements about accounts */
+    /**
+     * Creates a filter for one transaction.
+     *
+     * @param accounts whether the reader may see account management statements
+     */
     public EventFilter(TransactionRecord transaction, boolean accounts) {
         this.ahead = new EventCursor(transaction);
         this.accounts = accounts;
     }
 
-    /** Whether events of {@code type} are known to hold no change. */
+    /** Returns whether events of {@code type} are known to contain no data change. */
     static boolean isKnown(int type) {
         return HARMLESS.contains(type) || ANNOTATIONS.contains(type);
     }
 
     /**
-     * Whether to send {@code event}, whose flags may be changed. To be asked for each event in order.
+     * Returns whether to send {@code event}, and may modify its flags. Call this method for every event, in order.
      *
-     * @throws MalformedPacketException if nobody can tell what it holds
+     * @throws MalformedPacketException if the event type is unknown
      */
     public boolean admit(EventCursor event) {
         if (event.type() == EventType.QUERY) {

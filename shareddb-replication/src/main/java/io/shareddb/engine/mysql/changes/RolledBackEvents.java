@@ -12,22 +12,27 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The parts of a transaction that it has rolled back. Engines usually cut them from the binlog. They log them, followed
- * by the {@code ROLLBACK}, if the transaction has also created a temporary table or changed one without transactions.
- * Rows of such a table are logged as a transaction of their own. Immutable.
+ * The parts of a transaction that were rolled back. Immutable.
+ *
+ * <p>Engines usually remove these parts from the binlog. If the transaction has also created a temporary table or
+ * changed a non-transactional table, they log the parts, followed by the {@code ROLLBACK}. The rows of a
+ * non-transactional table are logged as a separate transaction.
  */
 final class RolledBackEvents {
-    /** Bounds the memory of a reader. */
+    /** Bounds the memory use of a reader. */
     static final int MAX_ROLLBACKS = 10_000;
 
-    /** From where to where, in bytes of the transaction. They do not overlap. */
+    /** Maps the start of each range to its end, as byte offsets in the transaction. The ranges do not overlap. */
     private final NavigableMap<Long, Long> ranges;
 
     private RolledBackEvents(Map<Long, Long> ranges) {
         this.ranges = new TreeMap<>(ranges);
     }
 
-    /** Empty if there are too many rollbacks, or the savepoint of one is not found. Reads files. */
+    /**
+     * Finds the rolled-back events of a transaction. Returns empty if there are too many rollbacks or a savepoint is
+     * not found. Performs file I/O.
+     */
     static Optional<RolledBackEvents> of(TransactionRecord transaction) {
         Set<String> targets = new HashSet<>();
         int rollbacks = 0;
@@ -75,7 +80,7 @@ final class RolledBackEvents {
         return statement.text().startsWith("ROLLBACK TO ");
     }
 
-    /** Whether {@code event} has no effect. */
+    /** Returns whether {@code event} was rolled back. */
     boolean contains(EventCursor event) {
         Map.Entry<Long, Long> range = ranges.floorEntry(event.start());
         return range != null && event.start() < range.getValue();

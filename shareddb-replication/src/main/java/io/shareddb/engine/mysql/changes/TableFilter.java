@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The tables whose changes a reader wants. Those of system databases never match. Immutable. */
+/** Selects the tables whose changes a reader receives. Tables of system databases never match. Immutable. */
 public final class TableFilter {
     private static final String ANY = "*";
 
@@ -19,9 +19,9 @@ public final class TableFilter {
     }
 
     /**
-     * Reads {@code shop.orders,crm.*}; empty text stands for all tables.
+     * Parses a list such as {@code shop.orders,crm.*}. Empty text selects all tables.
      *
-     * @throws IllegalArgumentException if a name has another form, or is in a system database
+     * @throws IllegalArgumentException if a name is malformed or belongs to a system database
      */
     public static TableFilter parse(String text) {
         return new TableFilter(
@@ -53,7 +53,10 @@ public final class TableFilter {
                         && (name.table().equals(ANY) || name.table().equals(table.table())));
     }
 
-    /** Whether it may concern one of the tables: a statement too many does less harm than one that is missing. */
+    /**
+     * Returns whether the statement may affect a selected table. A false positive does less harm than a missing
+     * statement.
+     */
     boolean matches(LoggedSql statement) {
         return any(name -> (name.database().equals(statement.database()) || statement.mentions(name.database()))
                 && (name.table().equals(ANY)

@@ -1,4 +1,7 @@
-/** The history as a stream for readers outside the cluster. Reads the archive only, and holds nothing back in it. */
+/**
+ * Streams the transaction history to readers outside the cluster. This package only reads the archive and never delays
+ * its compaction.
+ */
 @NullMarked
 package io.shareddb.engine.mysql.changes;
 

@@ -3,10 +3,10 @@ package io.shareddb.engine.mysql.check;
 import java.util.Set;
 
 /**
- * A part of a table: the rows for which the hash of the key begins with one of some prefixes. In a table without a
- * primary key, the whole row is the key.
+ * A subset of a table: the rows whose key hash starts with one of the given prefixes. In a table without a primary key,
+ * the entire row is the key.
  *
- * @param bits length of each prefix, 0 to 64
+ * @param bits the length of each prefix, 0 to 64
  */
 public record Buckets(int bits, Set<Long> prefixes) {
     /** The whole table. */

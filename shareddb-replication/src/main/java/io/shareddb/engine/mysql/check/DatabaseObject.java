@@ -3,14 +3,14 @@ package io.shareddb.engine.mysql.check;
 import io.shareddb.engine.mysql.admin.Quoting;
 
 /**
- * Something that engines are compared by.
+ * An object that a self-check compares between engines.
  *
  * @param kind {@code database}, {@code table}, {@code view}, {@code routine}, {@code event} or {@code account}
- * @param database empty for a database and for an account
- * @param name for an account, {@code user@host}
+ * @param database the containing database; empty for a database and for an account
+ * @param name the name of the object; {@code user@host} for an account
  */
 public record DatabaseObject(String kind, String database, String name) {
-    /** For example {@code shop.orders}. */
+    /** Returns the name with its database, for example {@code shop.orders}. */
     public String qualifiedName() {
         return database.isEmpty() ? name : database + "." + name;
     }

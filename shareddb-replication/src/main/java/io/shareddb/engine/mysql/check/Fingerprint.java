@@ -1,21 +1,22 @@
 package io.shareddb.engine.mysql.check;
 
 /**
- * What one engine holds of one object.
+ * A summary of the state of one object on one engine.
  *
- * @param definition a hash; empty if the object does not exist
- * @param content of its rows
- * @param transactional whether the rows are exactly those of the sequence number; else they were read as they were found
- * @param error why it could not be read; else empty
+ * @param definition a hash of the definition; empty if the object does not exist
+ * @param content the checksum of the rows
+ * @param transactional whether the rows were read exactly as of the sequence number, rather than without a consistent
+ *     view
+ * @param error the reason why the object could not be read; otherwise empty
  */
 public record Fingerprint(String definition, Checksum content, boolean transactional, String error) {
     /**
-     * Summarizes rows, in whatever order.
+     * An order-independent checksum of rows.
      *
-     * @param sum of their hashes, modulo 2^64
+     * @param sum the sum of the row hashes, modulo 2^64
      */
     public record Checksum(long rows, long sum) {
-        /** Of no rows. */
+        /** The checksum of zero rows. */
         public static final Checksum EMPTY = new Checksum(0, 0);
 
         Checksum plus(Checksum other) {
@@ -27,7 +28,7 @@ public record Fingerprint(String definition, Checksum content, boolean transacti
         return !definition.isEmpty();
     }
 
-    /** The same, but equal for all definitions. */
+    /** Returns a copy whose definition hash is a constant, so that comparisons ignore the definition. */
     public Fingerprint withoutDefinition() {
         return exists() ? new Fingerprint("any", content, transactional, error) : this;
     }

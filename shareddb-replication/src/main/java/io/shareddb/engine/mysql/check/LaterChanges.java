@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Finds changes that a consistent read does not hide: those of definitions, and of tables without transactions. Engines
- * may differ by them without any fault. Stateless.
+ * Finds the changes that a consistent read does not hide: DDL and writes to non-transactional tables. Such changes can
+ * make healthy engines appear to differ. Stateless.
  */
 public final class LaterChanges {
     private static final long OVERVIEW_BYTES = 1 << 20;
@@ -28,9 +28,9 @@ public final class LaterChanges {
     private LaterChanges() {}
 
     /**
-     * Those of {@code objects} that may have been changed in this way after {@code seq}. Reads the log.
+     * Returns those of {@code objects} that such a change may have affected after {@code seq}. Reads the log.
      *
-     * @param nonTransactional those of them for which changes of rows count too
+     * @param nonTransactional the objects for which row changes count as well
      */
     public static List<DatabaseObject> among(
             List<DatabaseObject> objects, List<DatabaseObject> nonTransactional, TransactionArchive archive, long seq)
@@ -66,7 +66,7 @@ public final class LaterChanges {
             return false;
         }
         return !object.kind().equals("table")
-                || !object.name().matches("\\w+") // it may be spelled in another way
+                || !object.name().matches("\\w+") // The statement may spell the name differently.
                 || statement.length() > POSSIBLY_SHORTENED
                 || statement.contains(object.name().toLowerCase(Locale.ROOT))
                 || INDIRECT.matcher(statement).find();

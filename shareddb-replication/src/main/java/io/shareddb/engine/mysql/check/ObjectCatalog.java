@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Lists the objects of an engine, and reads their definitions as they are now. One thread. */
+/** Lists the objects of an engine and reads their current definitions. Not thread-safe. */
 final class ObjectCatalog {
     private static final int MAX_OBJECTS = 50_000;
     private static final String TABLE = " WHERE table_schema=%1$s AND table_name=%2$s";
@@ -27,7 +27,10 @@ final class ObjectCatalog {
             "SELECT 'routine', routine_schema, routine_name FROM information_schema.routines WHERE routine_schema",
             "SELECT 'event', event_schema, event_name FROM information_schema.events WHERE event_schema");
 
-    /** Not {@code SHOW CREATE}: its text changes when a table is copied, and it contains counters. */
+    /**
+     * The queries that read a definition, by kind of object. {@code SHOW CREATE} is unsuitable, because its text
+     * contains counters and changes when a table is copied.
+     */
     private static final Map<String, List<String>> DEFINITIONS = Map.of(
             "database",
             List.of("SELECT default_collation_name FROM information_schema.schemata WHERE schema_name=%2$s"),
@@ -40,7 +43,8 @@ final class ObjectCatalog {
                             + " FROM information_schema.statistics" + TABLE,
                     "SELECT column_name, referenced_table_name, referenced_column_name"
                             + " FROM information_schema.key_column_usage" + TABLE,
-                    // Each engine cascades by itself. RESTRICT and NO ACTION mean the same, and copies may swap them.
+                    // Each engine runs cascades itself. RESTRICT and NO ACTION are equivalent, and a snapshot may swap
+                    // them.
                     "SELECT referenced_table_name, REPLACE(CONCAT(update_rule, delete_rule), 'NO ACTION', 'RESTRICT')"
                             + " FROM information_schema.referential_constraints"
                             + " WHERE constraint_schema=%1$s AND table_name=%2$s",
@@ -61,10 +65,10 @@ final class ObjectCatalog {
     private final BulkConnection connection;
 
     /**
-     * How the rows of a table are read.
+     * The query that reads the rows of a table.
      *
-     * @param columns their names; those of the key come first
-     * @param keyColumns how many make up the key
+     * @param columns the column names, key columns first
+     * @param keyColumns the number of key columns
      */
     record Scan(String sql, List<String> columns, int keyColumns) {}
 
@@ -92,7 +96,7 @@ final class ObjectCatalog {
         }
     }
 
-    /** A hash of its definition; empty if it does not exist. */
+    /** Returns a hash of the object's definition, or an empty string if the object does not exist. */
     String definition(DatabaseObject object) throws IOException {
         List<List<String>> rows = new ArrayList<>();
         for (String template : DEFINITIONS.getOrDefault(object.kind(), List.of())) {
@@ -108,7 +112,10 @@ final class ObjectCatalog {
         return Digests.sha256Hex(text).substring(0, 2 * Long.BYTES);
     }
 
-    /** In lower case; empty for a sequence and for everything else that is no table. */
+    /**
+     * Returns the storage engine in lower case, or an empty string for a sequence or any other object that is not a
+     * table.
+     */
     String storageEngine(DatabaseObject object) throws IOException {
         List<List<String>> found = object.kind().equals("table")
                 ? rows(
@@ -118,7 +125,10 @@ final class ObjectCatalog {
         return found.isEmpty() ? "" : found.get(0).get(0);
     }
 
-    /** Virtual columns are left out unless they belong to the key: they may depend on the time of the read. */
+    /**
+     * Builds the query for a table. Virtual columns are omitted unless they belong to the key, because their values may
+     * depend on the time of the read.
+     */
     Scan scan(DatabaseObject table) throws IOException {
         Columns.Builder columns = new Columns.Builder();
         List<String> names = new ArrayList<>();

@@ -22,11 +22,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consistent read of an engine. Blocks. One thread, except for {@link #yieldToWaiters} and {@link #close}. It reads
- * the log, so that thread must never be interrupted: close the view to stop it.
+ * One consistent read of an engine. All methods block. Confined to one thread, except for {@link #yieldToWaiters} and
+ * {@link #close}.
+ *
+ * <p>That thread reads the log and must therefore never be interrupted. Close the view to stop it.
  */
 public final class ReadView implements AutoCloseable {
-    /** How long a follower's engine is held at most when the leader stays away. */
+    /** The maximum time for which a follower's engine stays paused if the leader does not respond. */
     public static final Duration LEASE = Duration.ofSeconds(3);
 
     private static final Duration CATCH_UP = Duration.ofSeconds(60);
@@ -34,19 +36,19 @@ public final class ReadView implements AutoCloseable {
     private static final Duration YIELD_AFTER = Duration.ofSeconds(1);
     private static final int QUERY_INTERRUPTED = 1317;
 
-    /** Other storage engines keep their rows elsewhere, or lose them at a restart. */
+    /** The storage engines whose rows are compared. All others store their rows elsewhere or lose them at a restart. */
     private static final Set<String> STORED = Set.of("innodb", "myisam", "aria", "csv", "archive");
 
     private final SqlEngine engine;
     private final EngineAccess access;
-    private final BulkConnection reader; // reads InnoDB alone, which savepoints require
+    private final BulkConnection reader; // Reads only InnoDB tables, which savepoints require.
     private final BulkConnection side;
     private final ObjectCatalog catalog;
-    private @Nullable Reading reading; // guarded by this, so that no KILL meets the next statement
+    private @Nullable Reading reading; // Guarded by this, so that a KILL never hits the next statement.
 
     private record Reading(String connectionId, long sinceNanos) {}
 
-    /** Connects; the read does not begin yet. */
+    /** Connects to the engine without starting the read. */
     public ReadView(MySqlFlavor family, EngineAccess access) throws IOException {
         this.access = access;
         engine = (SqlEngine) family.administer(access);
@@ -60,7 +62,10 @@ public final class ReadView implements AutoCloseable {
         catalog = new ObjectCatalog(side);
     }
 
-    /** Undoes what clients may have set globally. Returns the engine's series, for example {@code 11.4}. */
+    /**
+     * Overrides the settings that clients may have changed globally. Returns the engine's series, for example
+     * {@code 11.4}.
+     */
     public String prepare() throws IOException {
         for (BulkConnection connection : List.of(reader, side)) {
             connection.execute("SET SESSION autocommit=1, lock_wait_timeout=5, wait_timeout=86400, sql_big_selects=1,"
@@ -69,7 +74,7 @@ public final class ReadView implements AutoCloseable {
         return value(side, "SELECT SUBSTRING_INDEX(VERSION(), '.', 2)");
     }
 
-    /** Begins on the leader, at {@code minSeq} or later. Returns the sequence number that the read sees. */
+    /** Starts the read on the leader, at {@code minSeq} or later. Returns the sequence number that the read sees. */
     public long beginOnLeader(TransactionArchive archive, long minSeq) throws IOException, InterruptedException {
         long began = System.nanoTime();
         do {
@@ -86,7 +91,10 @@ public final class ReadView implements AutoCloseable {
         throw new EngineException("cannot start a read at a known sequence number within " + LEASE.toSeconds() + " s");
     }
 
-    /** Begins on a follower at exactly {@code seq}, and opens {@code gate}, which was held before it. */
+    /**
+     * Starts the read on a follower at exactly {@code seq}, and then opens {@code gate}. The gate must have been paused
+     * before that sequence number.
+     */
     public void beginOnFollower(TransactionArchive archive, RelayGate gate, long seq)
             throws IOException, InterruptedException {
         long began = System.nanoTime();
@@ -100,7 +108,7 @@ public final class ReadView implements AutoCloseable {
                 TimeUnit.MILLISECONDS.sleep(1);
             } while (archive.committed().seq() < seq || !engine.awaitApplied(archive.positionAt(seq), POLL));
             reader.execute("START TRANSACTION WITH CONSISTENT SNAPSHOT");
-            advance(gate, seq); // proves that nothing later has passed
+            advance(gate, seq); // Proves that no later transaction has passed the gate.
         } finally {
             gate.open();
         }
@@ -112,12 +120,14 @@ public final class ReadView implements AutoCloseable {
         }
     }
 
-    /** Accounts are left out on an engine that somebody else runs, which may have accounts of its own. */
+    /** Lists the objects to compare. Accounts are omitted on an external engine, which may have local accounts. */
     public List<DatabaseObject> objects() throws IOException {
         return catalog.list(access.managed());
     }
 
-    /** Reads {@code object}. An error of the engine becomes part of the result. */
+    /**
+     * Computes the fingerprint of {@code object}. An engine error is reported in the result instead of being thrown.
+     */
     public Fingerprint fingerprint(DatabaseObject object, boolean withRows) throws IOException {
         try {
             String definition = catalog.definition(object);
@@ -140,7 +150,10 @@ public final class ReadView implements AutoCloseable {
         }
     }
 
-    /** The checksums of {@code part}, divided into buckets with prefixes of {@code bits}. Reads the whole table. */
+    /**
+     * Returns the checksums of {@code part}, grouped into buckets by hash prefixes of length {@code bits}. Scans the
+     * entire table.
+     */
     public Map<Long, Checksum> checksums(DatabaseObject table, Buckets part, int bits) throws IOException {
         ObjectCatalog.Scan scan = catalog.scan(table);
         Map<Long, Checksum> sums = new HashMap<>();
@@ -152,7 +165,7 @@ public final class ReadView implements AutoCloseable {
         return sums;
     }
 
-    /** The rows of {@code part}, which must be few, by the hash of their key. Reads the whole table. */
+    /** Returns the rows of {@code part} by key hash. The subset must be small. Scans the entire table. */
     public Map<Long, RowSample> samples(DatabaseObject table, Buckets part) throws IOException {
         ObjectCatalog.Scan scan = catalog.scan(table);
         RowSampler sampler = new RowSampler(scan, part);
@@ -186,8 +199,8 @@ public final class ReadView implements AutoCloseable {
     }
 
     /**
-     * Aborts a long read of a table if any statement waits for a table. A schema change would wait for the read, and
-     * all clients of the table would wait behind it.
+     * Aborts a long table scan if any statement waits for a table. Otherwise, DDL would wait for the scan, and all
+     * clients of the table would queue behind the DDL.
      */
     public synchronized void yieldToWaiters() {
         Reading now = reading;

@@ -5,7 +5,7 @@ import io.shareddb.protocol.auth.Digests;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 
-/** Hashes rows as they stream by. It needs the same memory for rows of any size. One thread. */
+/** Hashes a stream of rows in constant memory, regardless of the row size. Not thread-safe. */
 final class RowHasher implements RowSink {
     private static final long NULL_LENGTH = -1;
 
@@ -16,12 +16,16 @@ final class RowHasher implements RowSink {
     private int column;
     private long keyHash;
 
-    /** Hears of each row at its end. */
+    /** Receives the hashes of each row once the row is complete. */
     interface Listener {
         void row(long keyHash, long rowHash);
     }
 
-    /** @param keyColumns how many of the first columns make up the key */
+    /**
+     * Creates a hasher for one table.
+     *
+     * @param keyColumns the number of leading columns that form the key
+     */
     RowHasher(int keyColumns, Listener listener) {
         this.keyColumns = keyColumns;
         this.listener = listener;

@@ -4,9 +4,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row for people. Long values are shortened, and values that are not text are hexadecimal.
+ * A row in human-readable form. Long values are truncated, and binary values are shown in hexadecimal.
  *
- * @param key values of the primary key by column; of all columns if there is none
- * @param values of the other columns
+ * @param key the values of the primary key by column name, or of all columns if the table has no primary key
+ * @param values the values of the remaining columns
  */
 public record RowSample(Map<String, @Nullable String> key, Map<String, @Nullable String> values) {}

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps some of the rows that stream by, shortened. One thread. */
+/** Collects truncated samples of selected rows from a stream of rows. Not thread-safe. */
 final class RowSampler implements RowSink {
     private static final int SHOWN_BYTES = 64;
     private static final Pattern NOT_TEXT = Pattern.compile("[\\x00-\\x08\\x0e-\\x1f\\x{fffd}]");
@@ -35,7 +35,7 @@ final class RowSampler implements RowSink {
         });
     }
 
-    /** By the hash of their key. */
+    /** Returns the samples by key hash. */
     Map<Long, RowSample> samples() {
         return samples;
     }
@@ -72,12 +72,12 @@ final class RowSampler implements RowSink {
         column = -1;
     }
 
-    /** The beginning of a value, and a checksum that shows differences behind it. */
+    /** The first bytes of a value, with a checksum that reveals differences in the remainder. */
     private static final class Cell {
         private final byte[] head = new byte[SHOWN_BYTES];
         private final CRC32 checksum = new CRC32();
         private int kept;
-        private long length; // negative for NULL
+        private long length; // Negative for NULL.
 
         void begin(long bytes) {
             length = bytes;
@@ -98,7 +98,7 @@ final class RowSampler implements RowSink {
                 return null;
             }
             String text = new String(head, 0, kept, StandardCharsets.UTF_8);
-            if (length > kept) { // the last character may be cut
+            if (length > kept) { // The last character may be incomplete.
                 text = text.substring(0, text.offsetByCodePoints(text.length(), -1));
             }
             if (NOT_TEXT.matcher(text).find()) {

@@ -1,4 +1,4 @@
-/** Checksums of what one engine holds at an exact sequence number. Start at {@link ReadView}. */
+/** Computes checksums of an engine's content at an exact sequence number. Start at {@link ReadView}. */
 @NullMarked
 package io.shareddb.engine.mysql.check;
 

@@ -34,15 +34,14 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A blocking connection. Values pass through in pieces in both directions, so that a row of a
- * gigabyte needs no more memory than a short one. One thread, but for {@link #abort}.
+ * A blocking connection that streams values in chunks in both directions, so that a row of one gigabyte needs no more
+ * memory than a short row. Not thread-safe, except for {@link #abort}.
  */
 public final class BulkConnection implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 10_000;
 
     /**
-     * Some statements take hours before the engine says anything; an engine that hangs must not hold its thread for
-     * ever.
+     * Some statements run for hours before the engine responds, but a hung engine must not block the thread forever.
      */
     private static final int SILENCE_MILLIS = 12 * 3_600_000;
 
@@ -74,13 +73,13 @@ public final class BulkConnection implements AutoCloseable {
     /**
      * Connects and logs in.
      *
-     * @throws EngineException if the engine refuses us
+     * @throws EngineException if the engine refuses the login
      */
     public static BulkConnection open(EngineAccess access) throws IOException {
         return open(new InetSocketAddress(access.host(), access.port()), access.account(), Map.of());
     }
 
-    /** Connects to any server as any account, and applies {@link InternalSessions#SETUP}. */
+    /** Connects to the given server with the given account, and applies {@link InternalSessions#SETUP}. */
     public static BulkConnection open(InetSocketAddress server, Credentials account, Map<String, String> attributes)
             throws IOException {
         Socket socket = new Socket();
@@ -93,7 +92,7 @@ public final class BulkConnection implements AutoCloseable {
             connection.login(ClientLoginConfig.of(account.user(), account.password())
                     .withAttributes(attributes)
                     .withCapabilities(WANTED)
-                    .withRequestPublicKey(true)); // as the driver's connections do
+                    .withRequestPublicKey(true)); // The driver's connections request the key as well.
             connection.execute(InternalSessions.SETUP);
             socket.setSoTimeout(SILENCE_MILLIS);
             return connection;
@@ -103,7 +102,7 @@ public final class BulkConnection implements AutoCloseable {
         }
     }
 
-    /** The codec's login is made for an event loop; here it is driven by hand. */
+    /** Runs the login handler, which is written for an event loop, on an embedded channel. */
     private void login(ClientLoginConfig config) throws IOException {
         EmbeddedChannel channel = new EmbeddedChannel();
         try {
@@ -131,9 +130,10 @@ public final class BulkConnection implements AutoCloseable {
     }
 
     /**
-     * Runs a statement that has no rows to give.
+     * Executes a statement that returns no rows.
      *
-     * @throws EngineException whose cause is an {@link SQLException} with the number, if the engine refuses
+     * @throws EngineException if the engine rejects the statement; the cause is an {@link SQLException} with the error
+     *     number
      */
     public void execute(String sql) throws IOException {
         send(sql);
@@ -142,11 +142,11 @@ public final class BulkConnection implements AutoCloseable {
     }
 
     /**
-     * Runs a statement of any length, and drops the rows that it may give.
+     * Executes a statement of any length and discards any rows that it returns.
      *
-     * @param sql has {@code length} bytes; stays the caller's
-     * @param name stands for it in messages
-     * @return empty if it gave rows
+     * @param sql the statement, which has {@code length} bytes; stays the caller's
+     * @param name identifies the statement in error messages
+     * @return the OK packet, or empty if the statement returned rows
      */
     public Optional<OkPacket> execute(InputStream sql, long length, String name) throws IOException {
         send(sql, length);
@@ -158,19 +158,19 @@ public final class BulkConnection implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Rows of text, all of them; for short answers. */
+    /** Executes a query and returns all of its rows as text. Suitable for small results only. */
     public List<List<@Nullable String>> rows(String sql) throws IOException {
         TextRows rows = new TextRows();
         read(sql, rows);
         return rows.all;
     }
 
-    /** Runs a query and tells its rows as they come. */
+    /** Executes a query and streams its rows to {@code sink}. */
     public void read(String sql, RowSink sink) throws IOException {
         query(sql).drainTo(sink);
     }
 
-    /** Runs a query. All of its rows must be read before the next statement. */
+    /** Executes a query. The caller must read all of its rows before the next statement. */
     public Cursor query(String sql) throws IOException {
         send(sql);
         payloads.next();
@@ -180,7 +180,7 @@ public final class BulkConnection implements AutoCloseable {
         return new Cursor(sql);
     }
 
-    /** The rows of a result that are still to come. */
+    /** A cursor over the remaining rows of a result set. */
     public final class Cursor {
         private final String sql;
         private final int columns;
@@ -188,13 +188,14 @@ public final class BulkConnection implements AutoCloseable {
         private Cursor(String sql) throws IOException {
             this.sql = sql;
             columns = (int) payloads.length(payloads.read());
-            for (int i = 0; i <= columns; i++) { // and the end of their definitions
+            // The last iteration reads the EOF packet after the column definitions.
+            for (int i = 0; i <= columns; i++) {
                 payloads.next();
                 payloads.rest();
             }
         }
 
-        /** Tells the next row, or returns false at the end. */
+        /** Passes the next row to {@code sink}, or returns false if no row is left. */
         public boolean next(RowSink sink) throws IOException {
             payloads.next();
             int first = payloads.first();
@@ -207,7 +208,7 @@ public final class BulkConnection implements AutoCloseable {
             }
             for (int i = 0; i < columns; i++) {
                 int length = payloads.read();
-                if (length == LocalFileRequest.HEADER) { // which is NULL here
+                if (length == LocalFileRequest.HEADER) { // In a row, this byte means NULL.
                     sink.nullValue();
                 } else {
                     long bytes = payloads.length(length);
@@ -229,9 +230,9 @@ public final class BulkConnection implements AutoCloseable {
     }
 
     /**
-     * Runs a {@code LOAD DATA LOCAL INFILE} and gives it {@code source} as the file.
+     * Executes a {@code LOAD DATA LOCAL INFILE} statement and sends {@code source} as the file.
      *
-     * @return what the engine says of it
+     * @return the engine's response
      */
     public OkPacket load(String sql, RowSource source) throws IOException {
         send(sql);
@@ -248,7 +249,7 @@ public final class BulkConnection implements AutoCloseable {
             header(header, Math.max(0, length), ++sequence);
             out.write(header);
             if (length < 0) {
-                break; // an empty packet is the end
+                break; // An empty packet marks the end of the file.
             }
             out.write(piece, 0, length);
         }
@@ -268,7 +269,7 @@ public final class BulkConnection implements AutoCloseable {
         send(new ByteArrayInputStream(text), text.length);
     }
 
-    /** A full packet is followed by another one, which may be empty. */
+    /** Sends a statement. A full packet is always followed by another packet, which may be empty. */
     private void send(InputStream sql, long length) throws IOException {
         InputStream payload = new SequenceInputStream(new ByteArrayInputStream(new byte[] {QUERY}), sql);
         byte[] piece = new byte[(int) Math.min(PIECE, length + 1) + HEADER_BYTES];
@@ -302,22 +303,25 @@ public final class BulkConnection implements AutoCloseable {
                 new SQLException(error.message(), error.sqlState(), error.number()));
     }
 
-    /** Ends the connection, whatever it does; the thread that uses it gets an {@link IOException}. Thread-safe. */
+    /**
+     * Closes the connection at once, even during a statement. The thread that uses the connection gets an
+     * {@link IOException}. Thread-safe.
+     */
     public void abort() {
         try {
             socket.close();
         } catch (IOException e) {
-            return; // it is as closed as it can be
+            return; // Nothing more can be done to close the socket.
         }
     }
 
-    /** Ends the connection, which rolls back what it had not committed. */
+    /** Closes the connection, which rolls back any uncommitted changes. */
     @Override
     public void close() {
         abort();
     }
 
-    /** Keeps rows. */
+    /** Collects rows as text. */
     private static final class TextRows implements RowSink {
         private final List<List<@Nullable String>> all = new ArrayList<>();
         private List<@Nullable String> row = new ArrayList<>();

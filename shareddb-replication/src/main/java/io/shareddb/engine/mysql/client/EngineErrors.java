@@ -7,7 +7,7 @@ import java.sql.SQLException;
 public final class EngineErrors {
     private EngineErrors() {}
 
-    /** Returns the server's error number, or 0 if the server did not refuse a statement. */
+    /** Returns the server's error number, or 0 if the failure is not an SQL error. */
     public static int code(EngineException failure) {
         return failure.getCause() instanceof SQLException refusal ? refusal.getErrorCode() : 0;
     }

@@ -5,7 +5,9 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Reads payloads of any length without keeping them: packets of at most 2^24 - 1 bytes are joined. One thread. */
+/**
+ * Streams payloads of any length without buffering them, by joining packets of at most 2^24 - 1 bytes. Not thread-safe.
+ */
 final class PayloadInput {
     private static final int MAX_PACKET = 0xffffff;
     private static final int MAX_SMALL = 1 << 20;
@@ -15,7 +17,7 @@ final class PayloadInput {
     private int at;
     private int end;
     private int packetLength;
-    private int left; // of the packet
+    private int left;
     private int sequence;
 
     PayloadInput(InputStream in) {
@@ -23,8 +25,8 @@ final class PayloadInput {
     }
 
     /**
-     * The next payload, whose first packet has {@link #packetLength} bytes. The one before must have been read to its
-     * end.
+     * Starts the next payload, whose first packet has {@link #packetLength} bytes. The previous payload must have been
+     * read completely.
      */
     void next() throws IOException {
         packet();
@@ -42,12 +44,12 @@ final class PayloadInput {
         return packetLength;
     }
 
-    /** Number of the last packet. */
+    /** Returns the sequence number of the last packet. */
     int sequence() {
         return sequence;
     }
 
-    /** The payload's first byte, which stays to be read. */
+    /** Returns the first byte of the payload without consuming it. */
     int first() throws IOException {
         if (left == 0) {
             throw new IOException("the engine sent an empty packet");
@@ -56,14 +58,14 @@ final class PayloadInput {
         return buffer[at] & 0xff;
     }
 
-    /** One byte of the payload. */
+    /** Reads one byte of the payload. */
     int read() throws IOException {
         join();
         left--;
         return octet();
     }
 
-    /** A length whose first byte was read already. */
+    /** Reads a length-encoded integer whose first byte was already read. */
     long length(int first) throws IOException {
         return switch (first) {
             case 0xfc -> littleEndian(2);
@@ -81,7 +83,7 @@ final class PayloadInput {
         return value;
     }
 
-    /** Passes the next {@code length} bytes of the payload on. */
+    /** Passes the next {@code length} bytes of the payload to {@code sink}. */
     void copy(long length, RowSink sink) throws IOException {
         long rest = length;
         while (rest > 0) {
@@ -95,7 +97,7 @@ final class PayloadInput {
         }
     }
 
-    /** What is left of a payload that is short. */
+    /** Reads the remainder of a short payload. */
     byte[] rest() throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         while (left > 0) {
@@ -111,7 +113,7 @@ final class PayloadInput {
         return all.toByteArray();
     }
 
-    /** A full packet is continued by the next one. */
+    /** Moves to the next packet if the current one is consumed. Only a full packet has a continuation. */
     private void join() throws IOException {
         while (left == 0) {
             if (packetLength != MAX_PACKET) {
@@ -121,7 +123,10 @@ final class PayloadInput {
         }
     }
 
-    /** At the end of a row of which all values were read: a payload of exactly full packets ends with an empty one. */
+    /**
+     * Finishes a row after all of its values were read. A payload that fills its last packet exactly ends with an empty
+     * packet.
+     */
     void end() throws IOException {
         if (left > 0) {
             throw new IOException("a row of the engine has " + left + " bytes more than its values");

@@ -2,9 +2,9 @@ package io.shareddb.engine.mysql.client;
 
 import java.io.IOException;
 
-/** Takes the values of rows, in order, as the engine sends them. One thread. */
+/** Receives the values of rows in the order in which the engine sends them. Called on one thread. */
 public interface RowSink {
-    /** Drops all rows. */
+    /** A sink that discards all rows. */
     RowSink NOWHERE = new RowSink() {
         @Override
         public void nullValue() {}
@@ -19,15 +19,15 @@ public interface RowSink {
         public void endRow() {}
     };
 
-    /** SQL's NULL. */
+    /** Receives an SQL NULL. */
     void nullValue() throws IOException;
 
-    /** A value of {@code length} bytes begins; the bytes follow. */
+    /** Starts a value of {@code length} bytes, which are then passed to {@link #bytes}. */
     void value(long length) throws IOException;
 
-    /** The next bytes of the value; {@code buffer} is valid during the call only. */
+    /** Receives the next bytes of the value. {@code buffer} is valid only during the call. */
     void bytes(byte[] buffer, int offset, int length) throws IOException;
 
-    /** All values of the row were told. */
+    /** Ends the row after its last value. */
     void endRow() throws IOException;
 }

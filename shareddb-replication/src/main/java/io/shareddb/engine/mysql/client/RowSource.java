@@ -2,13 +2,13 @@ package io.shareddb.engine.mysql.client;
 
 import java.io.IOException;
 
-/** Gives what an engine reads as a local file. One thread. */
+/** Supplies the data that an engine reads as a local file. Called on one thread. */
 @FunctionalInterface
 public interface RowSource {
     /**
-     * Waits for the next bytes and puts them at the beginning of {@code buffer}.
+     * Blocks until more bytes are available and stores them at the start of {@code buffer}.
      *
-     * @return how many, at least 1; -1 at the end
+     * @return the number of bytes, at least 1, or -1 at the end of the data
      */
     int read(byte[] buffer) throws IOException;
 }

@@ -1,5 +1,5 @@
 /**
- * Rows in and out of an engine in pieces of bounded size, however long a value is. Start at
+ * Streams rows to and from an engine in chunks of bounded size, regardless of the length of their values. Start at
  * {@link io.shareddb.engine.mysql.client.BulkConnection}.
  */
 @NullMarked

@@ -5,20 +5,23 @@ import io.shareddb.engine.snapshot.SnapshotFrame;
 import java.io.IOException;
 import java.util.List;
 
-/** Receives one attempt to read all of an engine at one position. */
+/** Receives a snapshot: the entire content of an engine at one position. */
 public interface CopyTarget {
-    /** First. Definitions that are read during this call are those of the position, unless the attempt is given up. */
+    /**
+     * Starts an attempt. Any DDL that is read during this call matches the snapshot's position, unless the attempt is
+     * restarted.
+     */
     void header(SnapshotFrame.Header header) throws IOException;
 
-    /** Definitions and accounts, in the order in which they can be made. */
+    /** Receives DDL and accounts, in an order in which they can be created. */
     void write(List<SnapshotFrame> frames) throws IOException;
 
-    /** Reads one table; several threads call this at once. */
+    /** Reads the rows of one table. Several threads call this method concurrently. */
     void rows(BulkConnection by, TableCopy table) throws IOException;
 
-    /** Last. */
+    /** Completes the snapshot. */
     void end() throws IOException;
 
-    /** Everything so far is void, and a new header follows. */
+    /** Discards everything that was received so far. A new header follows. */
     void restart(String reason) throws IOException;
 }

@@ -20,7 +20,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of a copy that all families write alike. One thread, which may have rows read by others. */
+/**
+ * Writes the parts of a snapshot that are the same for all flavors. Confined to one thread, except that other threads
+ * may read the rows of tables.
+ */
 public final class CopyWriter implements CopyTarget {
     private final SnapshotWriter writer;
     private final Consumer<SnapshotProgress> progress;
@@ -79,25 +82,25 @@ public final class CopyWriter implements CopyTarget {
         progress.accept(new SnapshotProgress(phase, meter.percent(), meter.rows(), writer.plainBytes()));
     }
 
-    /** A statement that nothing of the session matters to. */
+    /** Returns a frame for a statement that does not depend on session settings. */
     public static SnapshotFrame plain(Kind kind, String name, String database, String sql) {
         return new SnapshotFrame.Statement(kind, name, database, "", "", "", sql);
     }
 
-    /** {@code CREATE DATABASE}. */
+    /** Returns the {@code CREATE DATABASE} frame of a database. */
     public static SnapshotFrame database(AdminSession session, String database) {
         Map<String, @Nullable String> row = one(session, "SHOW CREATE DATABASE " + Quoting.name(database));
         return plain(Kind.DATABASE, Quoting.name(database), "", AdminSession.text(row, "create database"));
     }
 
-    /** {@code CREATE TABLE}. */
+    /** Returns the {@code CREATE TABLE} frame of a table. */
     public static SnapshotFrame table(AdminSession session, TableName table) {
 
         return plain(
                 Kind.TABLE, table.quoted(), table.database(), ShownDefinition.of(session, "TABLE " + table.quoted()));
     }
 
-    /** {@code CREATE VIEW}. */
+    /** Returns the {@code CREATE VIEW} frame of a view. */
     public static SnapshotFrame view(AdminSession session, TableName view) {
         Map<String, @Nullable String> row = one(session, "SHOW CREATE VIEW " + view.quoted());
         return new SnapshotFrame.Statement(
@@ -110,7 +113,7 @@ public final class CopyWriter implements CopyTarget {
                 ShownDefinition.of(session, "VIEW " + view.quoted()));
     }
 
-    /** {@code CREATE TRIGGER} for each, in the order in which they fire. */
+    /** Returns a {@code CREATE TRIGGER} frame for each trigger, in firing order. */
     public static List<SnapshotFrame> triggers(AdminSession session) {
         List<SnapshotFrame> all = new ArrayList<>();
         for (Map<String, @Nullable String> row : session.rows(
@@ -127,9 +130,9 @@ public final class CopyWriter implements CopyTarget {
     }
 
     /**
-     * A definition that remembers the session which made it.
+     * Returns a frame for an object that retains the settings of the session that created it.
      *
-     * @param column the one of {@code shown} that holds the statement
+     * @param column the column of {@code shown} that contains the statement
      */
     public static SnapshotFrame inContext(
             Kind kind, String name, String database, Map<String, @Nullable String> shown, String column) {

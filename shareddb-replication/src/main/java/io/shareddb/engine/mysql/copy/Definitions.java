@@ -17,13 +17,13 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes the statements of a snapshot. One thread. */
+/** Executes the DDL and account statements of a snapshot. Not thread-safe. */
 final class Definitions {
     private static final Logger log = LoggerFactory.getLogger(Definitions.class);
 
     /**
-     * No such column, table, routine; a default role that was not granted; a right to stand in for others that we do
-     * not have.
+     * The errors for an unknown column, table or routine, a default role that was not granted, and a proxy privilege
+     * that the operator lacks.
      */
     private static final Set<Integer> NOT_THERE = Set.of(1054, 1146, 1305, 3530, 1698);
 
@@ -32,19 +32,23 @@ final class Definitions {
     private final Consumer<String> phase;
     private final List<SnapshotFrame.Statement> waiting = new ArrayList<>();
 
-    /** @param phase told what is being made */
+    /**
+     * Creates an executor for one load.
+     *
+     * @param phase receives the name of the object that is being created
+     */
     Definitions(AdminSession session, LoadDialect dialect, Consumer<String> phase) {
         this.session = session;
         this.dialect = dialect;
         this.phase = phase;
     }
 
-    /** The snapshot begins again. */
+    /** Discards the deferred statements because the snapshot restarts. */
     void forget() {
         waiting.clear();
     }
 
-    /** Makes it, or keeps it until others are there. */
+    /** Executes a statement, or defers it if it may depend on objects that do not exist yet. */
     void make(SnapshotFrame.Statement statement) {
         if (statement.kind() == Kind.VIEW || statement.kind() == Kind.GRANT) {
             waiting.add(statement);
@@ -59,7 +63,10 @@ final class Definitions {
         }
     }
 
-    /** The engine remembers charset and collation of views and triggers; the text itself always arrives as UTF-8. */
+    /**
+     * Executes a statement with its original session settings, because the engine stores the character set and
+     * collation of views and triggers. The text itself is always sent as UTF-8.
+     */
     private void execute(SnapshotFrame.Statement statement) throws SQLException {
         if (!statement.database().isEmpty()) {
             session.executeRaw("USE " + Quoting.name(statement.database()));
@@ -87,15 +94,15 @@ final class Definitions {
     }
 
     /**
-     * A view may use others that come later, and rights may be those on a view: as long as some can be made, the rest
-     * is tried again.
+     * Executes the deferred statements. A view may use views that come later, and a grant may refer to a view, so
+     * failed statements are retried as long as a round makes progress.
      */
     void makeWaiting() {
         List<SnapshotFrame.Statement> left = new ArrayList<>(waiting);
         waiting.clear();
         if (!left.isEmpty()) {
             session.execute("COMMIT");
-            dialect.afterAccounts(session); // views ask for their definers
+            dialect.afterAccounts(session); // Views need their definers to exist.
         }
         while (!left.isEmpty()) {
             Map<SnapshotFrame.Statement, SQLException> failed = new LinkedHashMap<>();
@@ -115,7 +122,7 @@ final class Definitions {
         }
     }
 
-    /** Broken at the source as well, or it would have been made. */
+    /** Skips a statement that cannot succeed, which means that its object is invalid on the source as well. */
     private static void leaveOut(SnapshotFrame.Statement statement, SQLException reason) {
         if (statement.kind() == Kind.GRANT && !NOT_THERE.contains(reason.getErrorCode())) {
             throw cannotMake(statement, reason);

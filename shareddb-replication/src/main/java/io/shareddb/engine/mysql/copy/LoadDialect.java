@@ -5,17 +5,20 @@ import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.log.position.EnginePosition;
 import java.util.List;
 
-/** What differs between families when a copy is loaded. Stateless. */
+/** The flavor-specific steps of loading a snapshot. Stateless. */
 public interface LoadDialect {
-    /** As in the copy's header. */
+    /** Returns the name of the flavor, as in the snapshot's header. */
     String family();
 
-    /** For people. */
+    /** Returns the product name for messages. */
     String product();
 
     EnginePosition position(String text);
 
-    /** Whether a copy of an engine of the one version can be loaded into one of the other. */
+    /**
+     * Returns whether a snapshot from an engine of {@code copyVersion} can be loaded into an engine of
+     * {@code ownVersion}.
+     */
     default boolean fits(String copyVersion, String ownVersion) {
         return series(copyVersion).equals(series(ownVersion));
     }
@@ -26,32 +29,35 @@ public interface LoadDialect {
     }
 
     /**
-     * Before anything is changed: settings of the session, among them that nothing is logged, and the end of
-     * replication.
+     * Returns the statements that run before the first change. They configure the session, disable its binary logging,
+     * and stop replication.
      */
     List<String> setup();
 
-    /** When no database is left: removes the accounts, and whatever else belongs to the data. */
+    /** Removes the accounts and any other remaining data. Called after all databases are dropped. */
     void clear(AdminSession session);
 
-    /** When accounts and their rights have been loaded; views are made next. */
+    /** Called after accounts and their privileges are loaded, and before views are created. */
     void afterAccounts(AdminSession session);
 
     /**
-     * What a connection that loads rows executes first: its settings, among them that nothing is logged and nothing is
-     * committed by itself.
+     * Returns the statements that configure a connection that loads rows. Among other things, they disable binary
+     * logging and autocommit.
      */
     List<String> rowSession();
 
-    /** What it executes before the rows of {@code table}. */
+    /** Returns the statements that a connection executes before it loads the rows of {@code table}. */
     List<String> beforeRows(SnapshotFrame.Table table);
 
-    /** How many bytes of text one statement loads. */
+    /** Returns the number of bytes of text that one statement loads. */
     long statementBytes();
 
-    /** After the last row; what was done is committed then. */
+    /** Called after the last row. The changes are committed afterwards. */
     void afterRows(AdminSession session);
 
-    /** When all is committed: the binlog becomes empty, the engine gets its position, and is read-only. */
+    /**
+     * Empties the binlog, sets the engine's position and makes the engine read-only. Called after everything is
+     * committed.
+     */
     void finish(AdminSession session, EnginePosition position);
 }

@@ -3,7 +3,10 @@ package io.shareddb.engine.mysql.copy;
 import io.shareddb.engine.IncompleteCopyException;
 import io.shareddb.engine.mysql.admin.AdminSession;
 
-/** A table that stands while an engine's content is being replaced: whoever finds it has half of a copy before him. */
+/**
+ * A marker table that exists while an engine's content is being replaced. An engine with this table contains an
+ * incomplete snapshot.
+ */
 public final class LoadMarker {
     private static final String TABLE = "mysql.shareddb_loading";
 
@@ -13,7 +16,10 @@ public final class LoadMarker {
         session.execute("CREATE TABLE IF NOT EXISTS " + TABLE + " (started TIMESTAMP NOT NULL) ENGINE=InnoDB");
     }
 
-    /** Durably, whatever the engine's present durability is: from here on the copy counts. */
+    /**
+     * Drops the marker durably, regardless of the engine's current durability setting. The loaded snapshot is valid
+     * from this point on.
+     */
     public static void clear(AdminSession session) {
         String durability = session.value("SELECT @@GLOBAL.innodb_flush_log_at_trx_commit");
         session.execute("SET GLOBAL innodb_flush_log_at_trx_commit=1");
@@ -21,14 +27,14 @@ public final class LoadMarker {
         session.execute("SET GLOBAL innodb_flush_log_at_trx_commit=" + durability);
     }
 
-    /** Tells whether a copy into the engine was started and not finished. */
+    /** Returns whether a snapshot load was started and not finished. */
     public static boolean exists(AdminSession session) {
         return session.row("SELECT 1 FROM information_schema.tables WHERE table_schema='mysql' AND"
                         + " table_name='shareddb_loading'")
                 .isPresent();
     }
 
-    /** Throws if the engine must be loaded again before it may serve. */
+    /** Throws an exception if the engine must be reseeded before it may serve. */
     public static void check(AdminSession session) {
         if (exists(session)) {
             throw new IncompleteCopyException("a copy into this engine was interrupted: the engine must be reseeded");

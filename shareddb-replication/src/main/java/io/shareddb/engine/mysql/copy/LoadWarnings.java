@@ -7,18 +7,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells warnings of a load that mean that a value is not what it was from those that mean nothing: the engine warns of
- * an {@code ENUM} that holds no label, and of whatever a generated column's expression finds. Stateless.
+ * Separates the load warnings that indicate altered data from harmless ones. The engine also warns about an
+ * {@code ENUM} value without a label, and about anything that the expression of a generated column raises. Stateless.
  */
 final class LoadWarnings {
     private static final String DATA_TRUNCATED = "1265";
 
-    /** Too few or too many values in a row; a duplicate key, with or without its name. */
+    /** The codes for too few or too many values in a row, and for a duplicate key with or without its name. */
     private static final Set<String> ROW_LOST = Set.of("1261", "1262", "1062", "1586");
 
     private LoadWarnings() {}
 
-    /** Those that matter, for people. */
+    /** Returns the warnings that indicate lost or altered data, as readable text. */
     static List<String> harmful(SnapshotFrame.Table table, List<List<@Nullable String>> warnings) {
         List<String> harmful = new ArrayList<>();
         for (List<@Nullable String> warning : warnings) {

@@ -7,7 +7,7 @@ import io.shareddb.engine.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes the rows of one table in pieces of a fixed size, wherever values end. One thread. */
+/** Writes the rows of one table in chunks of a fixed size, regardless of value boundaries. Not thread-safe. */
 final class RowPieces implements RowSink {
     private static final int PIECE = 256 << 10;
 
@@ -16,10 +16,14 @@ final class RowPieces implements RowSink {
     private final ProgressMeter meter;
     private final Runnable written;
     private final ByteBuffer piece = ByteBuffer.allocate(PIECE);
-    private int ended; // rows, in this piece
+    private int ended; // The number of rows that end in the current chunk.
     private long rows;
 
-    /** @param written runs after each piece */
+    /**
+     * Creates a writer for one table.
+     *
+     * @param written runs after each chunk
+     */
     RowPieces(SnapshotWriter writer, int table, ProgressMeter meter, Runnable written) {
         this.writer = writer;
         this.table = table;
@@ -34,7 +38,7 @@ final class RowPieces implements RowSink {
 
     @Override
     public void value(long length) throws IOException {
-        length((int) length + 1); // at most 1 GB
+        length((int) length + 1); // A value has at most 1 GB.
     }
 
     private void length(int value) throws IOException {
@@ -72,7 +76,7 @@ final class RowPieces implements RowSink {
         written.run();
     }
 
-    /** After the last row. */
+    /** Flushes the last chunk and writes the end of the table. */
     void end() throws IOException {
         if (piece.position() > 0) {
             flush();

@@ -18,8 +18,8 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several connections whose consistent reads began at the same instant: they read tables side by side. One thread,
- * which has others read.
+ * Reads tables in parallel over several connections whose consistent reads started at the same instant. Used by one
+ * thread, which starts the reader threads.
  */
 public final class RowReaders implements AutoCloseable {
     private final List<BulkConnection> connections;
@@ -29,10 +29,10 @@ public final class RowReaders implements AutoCloseable {
     }
 
     /**
-     * Connects.
+     * Opens the connections.
      *
-     * @param count at least 1
-     * @param setup what each connection executes
+     * @param count the number of connections, at least 1
+     * @param setup the statements that each connection executes first
      */
     public static RowReaders open(EngineAccess access, int count, List<String> setup) throws IOException {
         RowReaders readers = new RowReaders(new ArrayList<>());
@@ -47,7 +47,7 @@ public final class RowReaders implements AutoCloseable {
         }
     }
 
-    /** One connection that reads values as they are stored. */
+    /** Opens one connection that reads values without character set conversion. */
     public static BulkConnection connect(EngineAccess access, List<String> setup) throws IOException {
         BulkConnection connection = BulkConnection.open(access);
         try {
@@ -66,20 +66,24 @@ public final class RowReaders implements AutoCloseable {
         return connections.size();
     }
 
-    /** All executes {@code sql}, one after the other. */
+    /** Executes {@code sql} on each connection in turn. */
     public void execute(String sql) throws IOException {
         for (BulkConnection connection : connections) {
             connection.execute(sql);
         }
     }
 
-    /** What is asked of each connection. */
+    /** A query that is run on each connection. */
     @FunctionalInterface
     public interface Question<T> {
         T of(BulkConnection connection) throws IOException;
     }
 
-    /** Closes connections whose answer is not that of the first. @return that answer */
+    /**
+     * Closes the connections whose result differs from that of the first connection.
+     *
+     * @return the result of the first connection
+     */
     public <T> T agree(Question<T> question) throws IOException {
         T answer = question.of(connections.get(0));
         for (BulkConnection connection : List.copyOf(connections.subList(1, connections.size()))) {
@@ -98,9 +102,9 @@ public final class RowReaders implements AutoCloseable {
     }
 
     /**
-     * Has all tables read, the largest first; after a failure the connections are of no use any more.
+     * Reads all tables, the largest first. After a failure, the connections are unusable.
      *
-     * @param reader runs on several threads
+     * @param reader called concurrently on several threads
      */
     public void read(List<TableCopy> tables, Reader reader) throws IOException {
         Queue<TableCopy> left = new ArrayDeque<>(tables.stream()
@@ -130,7 +134,7 @@ public final class RowReaders implements AutoCloseable {
                 } catch (ExecutionException e) {
                     if (failure == null) {
                         failure = e.getCause();
-                        close(); // ends the others, whose rows must not come later
+                        close(); // Stops the other readers, so that they deliver no rows after the failure.
                     }
                 }
             }

@@ -4,40 +4,42 @@ import io.shareddb.engine.snapshot.SnapshotFormatException;
 import java.nio.ByteBuffer;
 
 /**
- * Turns the values of a snapshot's rows into the text that {@code LOAD DATA} reads with its defaults: tabs between
- * values, a line feed after each row, backslashes before either and before themselves, {@code \N} for NULL. One thread.
+ * Converts the row values of a snapshot to the default text format of {@code LOAD DATA}. Not thread-safe.
+ *
+ * <p>Tabs separate the values, and a line feed ends each row. Tabs, line feeds and backslashes within values are
+ * escaped with a backslash, and {@code \N} represents NULL.
  */
 final class RowText {
-    /** What the end of a value may add at once. */
+    /** The maximum number of bytes that the end of a value adds in one step. */
     private static final int ROOM = 4;
 
     private final int columns;
     private int column;
-    private int lengthBytes; // of the next value's length, so far
+    private int lengthBytes; // The bytes of the next value's length that were read so far.
     private int length;
-    private int left; // bytes of the value that are to come
+    private int left; // The unread bytes of the current value.
     private long rows;
 
     RowText(int columns) {
         this.columns = columns;
     }
 
-    /** Rows that ended so far. */
+    /** Returns the number of completed rows. */
     long rows() {
         return rows;
     }
 
-    /** Between two rows. */
+    /** Returns whether the encoder is between two rows. */
     boolean complete() {
         return column == 0 && lengthBytes == 0 && left == 0;
     }
 
     /**
-     * Takes what it can of {@code values}.
+     * Converts as much of {@code values} as fits.
      *
-     * @param into at least 16 bytes; filled from its beginning
-     * @param stop when so many bytes are in {@code into}, it ends with the next row
-     * @return how many bytes are in {@code into}
+     * @param into the output array of at least 16 bytes, which is filled from the start
+     * @param stop the output size in bytes after which conversion stops at the next row boundary
+     * @return the number of bytes written to {@code into}
      */
     int convert(ByteBuffer values, byte[] into, int stop) throws SnapshotFormatException {
         int at = 0;

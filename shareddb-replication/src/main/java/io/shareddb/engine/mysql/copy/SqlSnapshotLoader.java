@@ -20,9 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes an engine what a snapshot says: everything that is there goes first, nothing enters the binlog, which is empty
- * afterwards. One load at a time. A marker table stands from before the first change until after the last:
- * {@link LoadMarker}.
+ * Replaces the content of an engine with a snapshot. The loader removes all existing data first, writes nothing to the
+ * binlog, and leaves the binlog empty. Only one load may run at a time.
+ *
+ * <p>A {@link LoadMarker} exists from before the first change until after the last.
  */
 public final class SqlSnapshotLoader implements SnapshotLoader {
     private static final Logger log = LoggerFactory.getLogger(SqlSnapshotLoader.class);
@@ -49,7 +50,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
             LoadMarker.set(session);
             boolean closed = session.value("SELECT @@GLOBAL.local_infile").equals("0");
             if (closed) {
-                session.execute("SET GLOBAL local_infile=1"); // rows come as files
+                session.execute("SET GLOBAL local_infile=1"); // Rows are sent as local files.
             }
             Loading loading = new Loading(session, tables, meter, reader, progress);
             loading.header(header);
@@ -92,7 +93,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
         }
     }
 
-    /** One load. */
+    /** Applies the frames of one load. */
     private final class Loading implements SnapshotFrame.Visitor<Boolean> {
         private final AdminSession session;
         private final TableLoads tables;
@@ -101,7 +102,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
         private final Consumer<SnapshotProgress> progress;
         private final Definitions definitions;
         private EnginePosition position = dialect.position("");
-        private long rows; // that the snapshot has
+        private long rows; // The number of rows received in the snapshot.
         private long reportedBytes;
         private String phase = "";
         private boolean done;
@@ -134,7 +135,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
                 session.execute("DROP DATABASE " + Quoting.name(database));
             }
             dialect.clear(session);
-            session.execute("COMMIT"); // others load rows
+            session.execute("COMMIT"); // Other connections load the rows.
             return true;
         }
 
@@ -154,7 +155,7 @@ public final class SqlSnapshotLoader implements SnapshotLoader {
 
         @Override
         public Boolean table(SnapshotFrame.Table table) throws IOException {
-            session.execute("COMMIT"); // what was made is there for others
+            session.execute("COMMIT"); // Makes the created objects visible to other connections.
             report(table.database() + "." + table.name());
             tables.begin(table);
             return true;

@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.function.Consumer;
 
-/** Reads all of an engine over SQL at one position, while the engine goes on. */
+/** Reads the entire content of a running engine over SQL, at one position. */
 public interface SqlSnapshotSource extends SnapshotSource {
-    /** Blocks, and returns the exact position of what {@code target} got. */
+    /** Sends a snapshot to {@code target} and returns its exact position. Blocks until the snapshot is complete. */
     EnginePosition copyTo(CopyTarget target) throws IOException;
 
     @Override

@@ -5,18 +5,18 @@ import io.shareddb.engine.mysql.admin.TableName;
 import io.shareddb.engine.snapshot.TableSize;
 
 /**
- * Which rows are copied of a table.
+ * Describes which rows of a table are copied.
  *
- * @param size as the engine estimates
- * @param rest what follows the table's name in the query, with a space before it, or nothing
+ * @param size the engine's estimate of the table size
+ * @param rest the clause that follows the table name in the query, with a leading space; may be empty
  */
 public record TableCopy(TableName table, TableSize size, Columns columns, String rest) {
-    /** Selects the values. */
+    /** Returns the query that selects the values. */
     public String query() {
         return "SELECT " + String.join(", ", columns.expressions()) + " FROM " + table.quoted() + rest;
     }
 
-    /** Whether there is anything to copy. */
+    /** Returns whether the table has any values to copy. */
     public boolean hasValues() {
         return table.storesRows() && !columns.names().isEmpty();
     }

@@ -19,12 +19,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Loads the rows of one table: one thread gives pieces, another has the engine read them. */
+/** Loads the rows of one table. One thread supplies chunks, and another thread sends them to the engine. */
 final class TableLoad implements RowSource {
     private static final int QUEUED_PIECES = 4;
     private static final int MAX_WARNINGS = 1000;
 
-    /** What the queue holds: rows, or the end. */
+    /** An element of the queue: a chunk of rows or the end marker. */
     private record Piece(int count, ByteBuffer values, boolean last, long rows) {}
 
     private final SnapshotFrame.Table table;
@@ -37,10 +37,14 @@ final class TableLoad implements RowSource {
 
     // Loading thread only.
     private @Nullable Piece current;
-    private long bytes; // of this statement
+    private long bytes; // The bytes sent for the current statement.
     private boolean ended;
 
-    /** @param statementBytes after which a statement is ended and committed */
+    /**
+     * Creates the load of one table.
+     *
+     * @param statementBytes the number of bytes after which a statement is ended and committed
+     */
     TableLoad(SnapshotFrame.Table table, long statementBytes, ProgressMeter meter) {
         this.table = table;
         this.statementBytes = statementBytes;
@@ -52,17 +56,25 @@ final class TableLoad implements RowSource {
         return table.database() + "." + table.name();
     }
 
-    /** Gives rows. @return false if there was no room within {@code millis} */
+    /**
+     * Enqueues a chunk of rows.
+     *
+     * @return false if the queue stayed full for {@code millis}
+     */
     boolean offer(SnapshotFrame.Rows rows, long millis) throws InterruptedException {
         return pieces.offer(new Piece(rows.count(), rows.values(), false, 0), millis, TimeUnit.MILLISECONDS);
     }
 
-    /** Says that there are no more. @return false if there was no room within {@code millis} */
+    /**
+     * Enqueues the end marker.
+     *
+     * @return false if the queue stayed full for {@code millis}
+     */
     boolean offerEnd(long rows, long millis) throws InterruptedException {
         return pieces.offer(new Piece(0, ByteBuffer.allocate(0), true, rows), millis, TimeUnit.MILLISECONDS);
     }
 
-    /** What was given does not count any more. */
+    /** Cancels the load and discards the queued chunks. */
     void abandon() {
         abandoned = true;
         pieces.clear();
@@ -75,12 +87,16 @@ final class TableLoad implements RowSource {
         return abandoned;
     }
 
-    /** Waits for the first rows. @return false if the table is empty */
+    /**
+     * Waits for the first rows.
+     *
+     * @return false if the table is empty
+     */
     boolean awaitRows() throws IOException {
         return peek() != null;
     }
 
-    /** Has the engine read all rows, and commits. */
+    /** Sends all rows to the engine and commits them. */
     void run(BulkConnection engine) throws IOException {
         String sql = statement();
         while (peek() != null) {
@@ -118,7 +134,7 @@ final class TableLoad implements RowSource {
                 + (sets.isEmpty() ? "" : " SET " + String.join(",", sets));
     }
 
-    /** Text of the rows that are there, up to the end of the table or of the statement. */
+    /** Reads the text of the available rows, up to the end of the table or of the statement. */
     @Override
     public int read(byte[] buffer) throws IOException {
         if (bytes >= statementBytes && text.complete()) {
@@ -137,7 +153,7 @@ final class TableLoad implements RowSource {
         return length;
     }
 
-    /** The piece that is not read to its end; null when there are no more. */
+    /** Returns the chunk that has unread bytes, or null if no chunk is left. */
     private @Nullable Piece peek() throws IOException {
         while (!ended && (current == null || !current.values().hasRemaining())) {
             Piece next;

@@ -19,7 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Loads several tables at a time, each with a thread and a connection of its own. One thread gives the frames. */
+/** Loads several tables concurrently, each with its own thread and connection. One thread supplies the frames. */
 final class TableLoads implements AutoCloseable {
     private static final int MAX_TABLES = 8;
     private static final long LOOK_MILLIS = 100;
@@ -43,9 +43,9 @@ final class TableLoads implements AutoCloseable {
         this.meter = meter;
     }
 
-    /** The rows of a table begin; waits while too many tables are loaded. */
+    /** Starts the load of a table. Blocks while the maximum number of tables is being loaded. */
     void begin(SnapshotFrame.Table table) throws IOException {
-        if (open.size() >= MAX_TABLES) { // which would wait for each other
+        if (open.size() >= MAX_TABLES) { // More open tables would deadlock.
             throw new SnapshotFormatException(
                     "snapshot has more than " + MAX_TABLES + " tables at a time, the next is " + table.name());
         }
@@ -86,13 +86,13 @@ final class TableLoads implements AutoCloseable {
         }
     }
 
-    /** Some rows; waits while the engine has not read those before. */
+    /** Enqueues a chunk of rows. Blocks while the engine is behind with earlier chunks. */
     void rows(SnapshotFrame.Rows rows) throws IOException {
         TableLoad load = load(rows.table());
         waitFor(() -> load.offer(rows, LOOK_MILLIS));
     }
 
-    /** All rows of a table were given. */
+    /** Marks the end of a table's rows. */
     void end(SnapshotFrame.TableEnd end) throws IOException {
         TableLoad load = load(end.table());
         waitFor(() -> load.offerEnd(end.rows(), LOOK_MILLIS));
@@ -107,7 +107,7 @@ final class TableLoads implements AutoCloseable {
         return load;
     }
 
-    /** Waits until all that was given is loaded. */
+    /** Waits until all supplied rows are loaded. */
     void await() throws IOException {
         if (!open.isEmpty()) {
             throw new SnapshotFormatException("snapshot continues before the end of "
@@ -117,7 +117,7 @@ final class TableLoads implements AutoCloseable {
         places.release(MAX_TABLES);
     }
 
-    /** What was begun does not count any more. */
+    /** Cancels all open loads and waits for their threads. */
     void abandon() throws IOException {
         open.values().forEach(TableLoad::abandon);
         open.clear();
@@ -144,7 +144,7 @@ final class TableLoads implements AutoCloseable {
         }
     }
 
-    /** Throws what went wrong with a table: a bad snapshot, or else our own engine. */
+    /** Throws the failure of a table load, if any. The cause is either a malformed snapshot or the local engine. */
     private void check() throws SnapshotFormatException {
         Throwable failed = failure;
         if (failed instanceof SnapshotFormatException) {
@@ -155,7 +155,7 @@ final class TableLoads implements AutoCloseable {
         }
     }
 
-    /** What is under way is given up. */
+    /** Aborts all running loads. */
     @Override
     public void close() {
         threads.shutdownNow();

@@ -14,7 +14,7 @@ import javax.sql.DataSource;
 /**
  * The name of an account.
  *
- * @param host empty for a role of MariaDB
+ * @param host the host part; empty for a MariaDB role
  */
 public record Account(String user, String host) {
     private static final String NAME = "(?:`((?:[^`]|``){0,300})`|\"([^\"]*)\"|'([^']*)'|([\\w.$]+))";
@@ -22,7 +22,7 @@ public record Account(String user, String host) {
             Pattern.compile("(?i)\\bDEFINER\\s*=\\s*(?!CURRENT_)" + NAME + "(?:@" + NAME + ")?");
     private static final int FORMS = 4;
 
-    /** All accounts and roles of an engine, roles first. */
+    /** Lists all accounts and roles of an engine, roles first. */
     public static List<Account> all(DataSource engine) {
         try (AdminSession session = AdminSession.open(engine)) {
             return session.rows("SELECT user AS u, host AS h FROM mysql.user ORDER BY h, u").stream()
@@ -31,7 +31,7 @@ public record Account(String user, String host) {
         }
     }
 
-    /** The account that the {@code DEFINER} clause of a statement names. */
+    /** Returns the account in the {@code DEFINER} clause of a statement, if there is one. */
     public static Optional<Account> definerOf(String sql) {
         Matcher clause = DEFINER.matcher(sql);
         return clause.find() ? Optional.of(new Account(name(clause, 1), name(clause, 1 + FORMS))) : Optional.empty();
@@ -46,7 +46,7 @@ public record Account(String user, String host) {
                 .replace("``", "`");
     }
 
-    /** Whether it belongs to the engine or to the operator. */
+    /** Returns whether the account belongs to the engine or to the operator. */
     public boolean isInternal() {
         return user.equals(EngineAccess.OPERATOR)
                 || user.startsWith("mysql.")

@@ -3,9 +3,9 @@ package io.shareddb.engine.mysql.dump;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A stream that is defined by how it reads several bytes. */
+/** An input stream whose subclasses implement only the bulk read. */
 public abstract class BulkInputStream extends InputStream {
-    /** Reads 1 to {@code length} bytes and returns their number, or -1 at the end. */
+    /** Reads between 1 and {@code length} bytes and returns their number, or -1 at the end of the stream. */
     protected abstract int readSome(byte[] into, int offset, int length) throws IOException;
 
     @Override

@@ -2,7 +2,7 @@ package io.shareddb.engine.mysql.dump;
 
 import java.io.IOException;
 
-/** A dump is damaged, incomplete or wrong: another attempt with the same file cannot succeed. */
+/** Thrown if a dump is corrupt, incomplete or invalid. A retry with the same file cannot succeed. */
 public final class DumpException extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -26,8 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes all databases of an engine as SQL, at one exact position, while the engine goes on. Accounts are in comments
- * at the end, so that loading a dump locks nobody out. Thread-safe: the source's readers take turns.
+ * Writes all databases of a running engine as SQL, at one exact position. Accounts are written as comments at the end,
+ * so that loading a dump never locks users out.
+ *
+ * <p>Thread-safe. The reader threads of the source write one at a time.
  */
 public final class DumpWriter implements CopyTarget {
     private static final Logger log = LoggerFactory.getLogger(DumpWriter.class);
@@ -43,14 +45,14 @@ public final class DumpWriter implements CopyTarget {
     private long estimatedBytes;
     private long writtenBytes;
 
-    /** Where a dump goes. */
+    /** Supplies the output stream of a dump. */
     @FunctionalInterface
     public interface Destination {
-        /** An empty stream, which replaces the one before and stays the destination's. */
+        /** Returns an empty stream that replaces the previous one. The destination keeps ownership of the stream. */
         OutputStream begin() throws IOException;
     }
 
-    /** What a dump holds. */
+    /** The position and the table checksums of a completed dump. */
     public record Result(EnginePosition position, List<TableChecksum> tables) {}
 
     private DumpWriter(EngineAccess engine, Destination destination, Workspace workspace, DoubleConsumer percent) {
@@ -60,7 +62,7 @@ public final class DumpWriter implements CopyTarget {
         this.percent = percent;
     }
 
-    /** Blocks; {@code percent} hears an estimate from 0 to 100. */
+    /** Writes a dump and blocks until it is complete. {@code percent} receives progress estimates from 0 to 100. */
     public static Result dump(MySqlProcess engine, Destination destination, Workspace workspace, DoubleConsumer percent)
             throws IOException {
         if (!(engine.administer().snapshotSource() instanceof SqlSnapshotSource source)) {
@@ -95,7 +97,9 @@ public final class DumpWriter implements CopyTarget {
         statement(Row.SETTINGS);
     }
 
-    /** A snapshot has some definitions as rows of system tables, so a dump reads its own. */
+    /**
+     * Ignores the frames. A snapshot represents some objects as rows of system tables, so a dump reads the DDL itself.
+     */
     @Override
     public void write(List<SnapshotFrame> frames) {}
 
@@ -117,7 +121,7 @@ public final class DumpWriter implements CopyTarget {
     @Override
     public synchronized void end() throws IOException {
         for (TableChecksum table :
-                tables) { // not earlier, because the source restarts if a table has changed meanwhile
+                tables) { // Checked only now, because the source restarts if a table changes during the dump.
             long counted = Objects.requireNonNull(table.engine()).rows();
             if (counted != table.rows()) {
                 throw new EngineException("the dump has " + table.rows() + " rows of " + table.database() + "."
@@ -175,7 +179,7 @@ public final class DumpWriter implements CopyTarget {
                                             .replaceFirst("USER", "USER IF NOT EXISTS"));
                     session.rows("SHOW GRANTS FOR " + account.quoted())
                             .forEach(row -> row.values().forEach(grant -> grants.add(String.valueOf(grant))));
-                } catch (EngineException e) { // it was dropped a moment ago
+                } catch (EngineException e) { // The account was dropped concurrently.
                     log.warn("the dump lacks an account: {}", e.getMessage());
                 }
             }

@@ -9,11 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The client character sets in which a stored program is created again. The engine records its author's character set
- * and shows the text as UTF-8, so a restore converts the text back.
+ * The client character sets in which stored programs are recreated. The engine records the character set of a program's
+ * author but shows the text as UTF-8, so a restore converts the text back.
  *
- * <p>The table has the single-byte sets that Java and the engines map alike. A program in any other set is created as
- * UTF-8 unless it is plain ASCII.
+ * <p>The table contains the single-byte character sets that Java and the engines map identically. A program in any
+ * other character set is created as UTF-8 unless it is plain ASCII.
  */
 public final class ProgramCharsets {
     private static final Pattern CLIENT = Pattern.compile("character_set_client='(\\w+)'");
@@ -31,7 +31,7 @@ public final class ProgramCharsets {
 
     private ProgramCharsets() {}
 
-    /** Tells whether {@code sql} can be sent in the engine's character set {@code name}. */
+    /** Returns whether {@code sql} can be sent in the engine's character set {@code name}. */
     static boolean canEncode(String name, String sql) {
         return name.startsWith("utf8")
                 || javaCharset(name)

@@ -6,9 +6,12 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** One row as the text that follows {@code VALUES}, for a session with the {@link #SETTINGS}. Reused; one thread. */
+/**
+ * One row as the SQL text that follows {@code VALUES}, for a session that uses {@link #SETTINGS}. An instance is reused
+ * for successive rows. Not thread-safe.
+ */
 public final class Row implements RowSink, AutoCloseable {
-    /** Under these, an engine gives and takes the bytes of values unchanged. */
+    /** The session settings under which an engine returns and stores the bytes of values unchanged. */
     public static final String SETTINGS = "SET NAMES binary, time_zone='+00:00', foreign_key_checks=0,"
             + " sql_mode='NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'"
             + " /*M!101100 , check_constraint_checks=0, system_versioning_insert_history=1 */";
@@ -25,11 +28,11 @@ public final class Row implements RowSink, AutoCloseable {
 
     private final Spool text;
     private final Form[] forms;
-    private final long[] starts; // of each literal, and the end of the row
+    private final long[] starts; // The offset of each literal, followed by the end of the row.
     private int next;
     private String suffix = "";
 
-    /** What stands around the bytes of a value. */
+    /** The prefix and suffix that enclose the bytes of a value. */
     private enum Form {
         NUMBER("", ""),
         KEYWORD("", ""),
@@ -54,14 +57,14 @@ public final class Row implements RowSink, AutoCloseable {
         }
     }
 
-    /** An empty row, which owns {@code text}. */
+    /** Creates an empty row, which takes ownership of {@code text}. */
     public Row(Columns columns, Spool text) {
         this.text = text;
         this.forms = columns.types().stream().map(Form::of).toArray(Form[]::new);
         this.starts = new long[forms.length + 1];
     }
 
-    /** Whether values of this data type are written as exact numbers. */
+    /** Returns whether values of this data type are written as exact numbers. */
     public static boolean isNumber(String type) {
         return Form.of(type) == Form.NUMBER;
     }
@@ -117,7 +120,7 @@ public final class Row implements RowSink, AutoCloseable {
         next = 0;
     }
 
-    /** All of it, with its parentheses. */
+    /** Returns the text of the entire row, including its parentheses. */
     public Spool text() {
         return text;
     }
@@ -126,7 +129,7 @@ public final class Row implements RowSink, AutoCloseable {
         return text.sameAs(other.text);
     }
 
-    /** The literal of a column whose values are short. */
+    /** Returns the SQL literal of a column. Suitable for short values only. */
     public byte[] literal(int column) throws IOException {
         return text.read(starts[column]).readNBytes((int) literalBytes(column));
     }
@@ -135,7 +138,7 @@ public final class Row implements RowSink, AutoCloseable {
         return starts[column + 1] - starts[column] - 1;
     }
 
-    /** Up to {@code maxBytes} of a column's value; empty for NULL. */
+    /** Returns up to {@code maxBytes} of a column's value, or empty for NULL. */
     public Optional<byte[]> column(int column, int maxBytes) throws IOException {
         if (text.read(starts[column]).read() == 'N') {
             return Optional.empty();

@@ -13,14 +13,14 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the rows of a table one by one, and sums them up. One thread. */
+/** Reads the rows of a table one by one and computes their checksum. Not thread-safe. */
 public final class RowScan implements AutoCloseable {
     private static final int REPORT_BYTES = 1 << 20;
     private static final String LARGE_RESULTS = "SET net_write_timeout=86400, sort_buffer_size=67108864";
 
     private final TableName table;
     private final Workspace workspace;
-    private final BulkConnection.@Nullable Cursor cursor; // null if there is nothing to read
+    private final BulkConnection.@Nullable Cursor cursor; // Null if the table has no values to read.
     private final Row row;
     private final CRC32 low = new CRC32();
     private final CRC32C high = new CRC32C();
@@ -31,7 +31,10 @@ public final class RowScan implements AutoCloseable {
     private long bytes;
     private long nextReport;
 
-    /** Sends the query. The connection was {@linkplain #prepare prepared}, and is busy until the last row is read. */
+    /**
+     * Sends the query. The connection must be {@linkplain #prepare prepared}, and it is busy until the last row is
+     * read.
+     */
     public RowScan(BulkConnection connection, TableCopy copy, Workspace workspace) throws IOException {
         this.table = copy.table();
         this.workspace = workspace;
@@ -39,7 +42,7 @@ public final class RowScan implements AutoCloseable {
         this.row = new Row(copy.columns(), workspace.spool());
     }
 
-    /** Makes {@code connection} fit to read and write rows, or closes it. */
+    /** Configures {@code connection} for reading and writing rows. Closes the connection if that fails. */
     public static BulkConnection prepare(BulkConnection connection) throws IOException {
         try {
             connection.execute(Row.SETTINGS);
@@ -51,7 +54,7 @@ public final class RowScan implements AutoCloseable {
         }
     }
 
-    /** Reads a whole table. */
+    /** Reads an entire table and returns its checksum. */
     public static TableChecksum checksum(BulkConnection connection, TableCopy copy, Workspace workspace)
             throws IOException {
         try (RowScan scan = new RowScan(connection, copy, workspace)) {
@@ -63,9 +66,7 @@ public final class RowScan implements AutoCloseable {
         }
     }
 
-    /**
-     * Has the engine itself count and hash the rows that {@code connection} sees. No row passes through this process.
-     */
+    /** Lets the engine count and hash the rows that {@code connection} sees. No row passes through this process. */
     public static TableChecksum.EngineDigest engineDigest(BulkConnection connection, TableCopy copy)
             throws IOException {
         if (!copy.hasValues()) {
@@ -81,13 +82,13 @@ public final class RowScan implements AutoCloseable {
         return new TableChecksum.EngineDigest(Long.parseLong(String.valueOf(row.get(0))), String.valueOf(row.get(1)));
     }
 
-    /** Of the rows so far. */
+    /** Returns the checksum of the rows that were read so far. */
     public TableChecksum checksum() {
         return new TableChecksum(
                 table.database(), table.name(), rows, HexFormat.of().toHexDigits(sum), null);
     }
 
-    /** Moves to the next row, or returns false at the end. */
+    /** Moves to the next row, or returns false if no row is left. */
     public boolean next() throws IOException {
         if (bytes >= nextReport) {
             nextReport = bytes + REPORT_BYTES;
@@ -105,13 +106,13 @@ public final class RowScan implements AutoCloseable {
         return true;
     }
 
-    /** CRCs are linear: without this, two rows that swap a value could keep their sum. */
+    /** Scrambles a hash. CRCs are linear, so two rows that swap a value could otherwise keep their sum. */
     private static long mix(long hash) {
         long product = hash * 0x9e3779b97f4a7c15L;
         return (product ^ product >>> 29) * 0xbf58476d1ce4e5b9L;
     }
 
-    /** Valid until {@link #next}. */
+    /** Returns the current row, which is valid until the next call of {@link #next}. */
     public Row row() {
         return row;
     }

@@ -27,21 +27,27 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** The definitions of an engine's databases, without the system's. Immutable once it is read. */
+/** The DDL of an engine's databases, excluding the system databases. Immutable once it is read. */
 public final class Schema {
-    /** For statements that depend on no settings of their own. */
+    /** The session settings for statements that have no settings of their own. */
     public static final String SETTINGS = "SET NAMES utf8mb4, time_zone='+00:00', sql_mode='NO_ENGINE_SUBSTITUTION'";
 
-    /** Marks a view in a scratch engine that only stands in for a table of the cluster. A schema leaves it out. */
+    /**
+     * Marks a view in a scratch engine that is only a placeholder for a table of the cluster. A schema omits such
+     * views.
+     */
     public static final String STAND_IN = "shareddb_stand_in";
 
-    /** A view refers to a column, table, database or function that is gone. */
+    /** The errors which mean that a view refers to a missing column, table, database or function. */
     private static final Set<Integer> INVALID_VIEW = Set.of(1049, 1054, 1146, 1305, 1356);
 
-    /** A copy of a table must not use the files of the original. */
+    /**
+     * Matches the directory options, which are removed because a copy of a table must not use the files of the
+     * original.
+     */
     private static final Pattern DIRECTORY = Pattern.compile(" (DATA|INDEX) DIRECTORY ?= ?'/[^']*'");
 
-    /** A restore holds three schemas at once. */
+    /** The memory limit of one schema. A restore holds three schemas at once. */
     private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
     private static final int OBJECT_BYTES = 500;
@@ -52,16 +58,16 @@ public final class Schema {
     private final Map<String, SequenceValue> sequences = new HashMap<>();
 
     /**
-     * Where a sequence stands.
+     * The current value of a sequence.
      *
-     * @param sql moves it there, unless it is further
-     * @param progress grows as the sequence is used
+     * @param sql a statement that advances the sequence to this value, unless it is already beyond it
+     * @param progress a number that grows as the sequence is used
      */
     public record SequenceValue(String sql, BigInteger progress) {}
 
     private Schema() {}
 
-    /** Reads the databases that {@code wanted} accepts; blocks. */
+    /** Reads the databases that {@code wanted} accepts. Blocks. */
     public static Schema read(DataSource engine, Predicate<String> wanted) {
         try (AdminSession session = AdminSession.open(engine)) {
             prepare(session);
@@ -94,7 +100,10 @@ public final class Schema {
                 + " /*!80000 , information_schema_stats_expiry=0 */");
     }
 
-    /** Whether some of its tables still have their definitions and triggers. Does not wait for table locks. */
+    /**
+     * Returns whether the given tables of this schema still have the same DDL and triggers on the engine. Does not wait
+     * for table locks.
+     */
     public boolean isCurrent(DataSource engine, List<SchemaObject> someTables) {
         try (AdminSession session = AdminSession.open(engine)) {
             prepare(session);
@@ -110,7 +119,7 @@ public final class Schema {
         }
     }
 
-    /** Of the table with this name, in the order in which they fire. */
+    /** Returns the triggers of the table with the same name as {@code table}, in firing order. */
     public List<SchemaObject> triggers(SchemaObject table) {
         return objects(Kind.TRIGGER).stream()
                 .filter(trigger -> trigger.database().equals(table.database())
@@ -118,7 +127,7 @@ public final class Schema {
                 .toList();
     }
 
-    /** All of them, in an order in which they can be created. */
+    /** Returns all objects, in an order in which they can be created. */
     public List<SchemaObject> objects() {
         return objects.values().stream()
                 .sorted(Comparator.comparing(SchemaObject::kind))
@@ -129,17 +138,17 @@ public final class Schema {
         return objects.values().stream().filter(object -> object.kind() == kind).toList();
     }
 
-    /** What has the kind and name of {@code other} here. */
+    /** Returns the object of this schema that has the kind and name of {@code other}. */
     public Optional<SchemaObject> find(SchemaObject other) {
         return Optional.ofNullable(objects.get(other.id()));
     }
 
-    /** How the rows of one of its tables are read. */
+    /** Describes how to read the rows of a table of this schema. */
     public TableCopy rows(SchemaObject table) {
         return Objects.requireNonNull(tables.get(table.id()));
     }
 
-    /** Of one of its sequences. */
+    /** Returns the current value of a sequence of this schema. */
     public SequenceValue value(SchemaObject sequence) {
         return Objects.requireNonNull(sequences.get(sequence.id()));
     }
@@ -191,7 +200,7 @@ public final class Schema {
         }
     }
 
-    /** Adds the views that it uses first. The engine shows all names in full. */
+    /** Adds a view after the views that it depends on. The engine shows all names in qualified form. */
     private void addView(SchemaObject view, List<SchemaObject> left) {
         if (left.remove(view)) {
             left.stream()
@@ -259,7 +268,10 @@ public final class Schema {
         return new SchemaObject(kind, database, name, table, settings(shown, id + sql), sql);
     }
 
-    /** Keeps the author's character set if {@link ProgramCharsets} can write {@code text} in it. */
+    /**
+     * Returns the session settings of an object. Keeps the author's character set if {@link ProgramCharsets} can encode
+     * {@code text} in it.
+     */
     private static String settings(Map<String, @Nullable String> shown, String text) {
         String charset = AdminSession.text(shown, "character_set_client");
         if (charset.isEmpty()) {

@@ -7,23 +7,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A database, or something that is defined in one.
+ * A database, or an object that is defined in a database.
  *
- * @param name empty for a database
- * @param table the table of a trigger; for all others {@code name}
- * @param settings a {@code SET} statement under which {@code sql} has its original meaning; see {@link
- *     ProgramCharsets#encode}
- * @param sql creates it in the default database
+ * @param name the name of the object; empty for a database
+ * @param table the table of a trigger; equal to {@code name} for all other objects
+ * @param settings a {@code SET} statement under which {@code sql} has its original meaning; see
+ *     {@link ProgramCharsets#encode}
+ * @param sql the statement that creates the object in the default database
  */
 public record SchemaObject(Kind kind, String database, String name, String table, String settings, String sql) {
-    /** Stands in for the query of a view that refers to something that is gone, and so cannot be created. */
+    /** Replaces the query of a view that cannot be created because it refers to a missing object. */
     static final String INVALID_VIEW = "shareddb_invalid_view";
 
     private static final Pattern COUNTER = Pattern.compile("(?m)^(\\) ENGINE=\\w+) AUTO_INCREMENT=(\\d+)");
     private static final Pattern IMPLIED_CHARSET = Pattern.compile(" CHARACTER SET \\w+(?= COLLATE )");
     private static final Pattern EVENT_STATE = Pattern.compile("(?<= PRESERVE )(ENABLE|DISABLE( ON \\w+)?)");
 
-    /** In the order in which they can be created. */
+    /** The kinds of objects, in the order in which they can be created. */
     public enum Kind {
         DATABASE,
         SEQUENCE,
@@ -36,28 +36,28 @@ public record SchemaObject(Kind kind, String database, String name, String table
         TRIGGER,
         EVENT;
 
-        /** As statements name it. */
+        /** Returns the SQL keyword of this kind. */
         public String keyword() {
             return name().replace('_', ' ');
         }
     }
 
-    /** Its full name for statements. */
+    /** Returns the qualified name, quoted for use in SQL statements. */
     public String quoted() {
         return Quoting.name(database) + (name.isEmpty() ? "" : "." + Quoting.name(name));
     }
 
-    /** Unique in an engine. */
+    /** Returns an id that is unique within an engine. */
     public String id() {
         return kind.keyword() + " " + quoted();
     }
 
-    /** For people, such as {@code view shop.totals}. */
+    /** Returns a human-readable name, such as {@code view shop.totals}. */
     public String label() {
         return kind.keyword().toLowerCase(Locale.ROOT) + " " + database + (name.isEmpty() ? "" : "." + name);
     }
 
-    /** The statement that drops it. */
+    /** Returns the statement that drops this object. */
     public String drop() {
         return "DROP " + kind.keyword() + " IF EXISTS " + quoted();
     }
@@ -72,13 +72,16 @@ public record SchemaObject(Kind kind, String database, String name, String table
         return kind == Kind.VIEW && sql.contains(INVALID_VIEW);
     }
 
-    /** Whether it is an event of which a replica cannot tell whether it ran. */
+    /**
+     * Returns whether this is a scheduled event for which a replica cannot determine whether it is enabled on the
+     * leader.
+     */
     public boolean hasUnknownState() {
         Matcher state = EVENT_STATE.matcher(sql);
         return kind == Kind.EVENT && state.find() && state.group(2) != null;
     }
 
-    /** The same event, enabled or disabled. */
+    /** Returns a copy of this scheduled event that is enabled or disabled. */
     public SchemaObject withState(boolean enabled) {
         return withSql(EVENT_STATE.matcher(sql).replaceFirst(enabled ? "ENABLE" : "DISABLE"));
     }
@@ -87,12 +90,18 @@ public record SchemaObject(Kind kind, String database, String name, String table
         return new SchemaObject(kind, database, name, table, settings, other);
     }
 
-    /** Whether both have one definition. Counters and the states of events do not count. */
+    /**
+     * Returns whether both objects have the same definition, ignoring {@code AUTO_INCREMENT} counters and the states of
+     * events.
+     */
     public boolean sameAs(SchemaObject other) {
         return comparable().equals(other.comparable());
     }
 
-    /** MySQL shows a column's character set only if the statement that made the column named it or its collation. */
+    /**
+     * Returns the DDL in a form that can be compared. MySQL shows a column's character set only if the statement that
+     * created the column named the character set or its collation.
+     */
     private String comparable() {
         return switch (kind) {
             case TABLE ->

@@ -10,14 +10,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A buffer that moves to a temporary file what exceeds a megabyte. One thread. */
+/** A buffer that spills to a temporary file when it exceeds one megabyte. Not thread-safe. */
 public final class Spool extends OutputStream {
     private static final int MAX_MEMORY = 1 << 20;
 
     private final Path directory;
     private byte[] tail = new byte[1024];
     private int tailBytes;
-    private @Nullable RandomAccessFile file; // has what precedes the tail
+    private @Nullable RandomAccessFile file; // Holds the bytes that precede the tail.
     private long fileBytes;
 
     /** Creates an empty spool that overflows into a temporary file in {@code directory}. The caller closes it. */
@@ -68,7 +68,7 @@ public final class Spool extends OutputStream {
         if (file == null) {
             Path path = Files.createTempFile(directory, "spool", "");
             file = new RandomAccessFile(path.toFile(), "rw");
-            Files.delete(path); // so that no crash leaves it behind
+            Files.delete(path); // Unlinked at once, so that a crash does not leave the file behind.
         }
         file.seek(fileBytes);
         file.write(tail, 0, tailBytes);
@@ -84,7 +84,7 @@ public final class Spool extends OutputStream {
         }
     }
 
-    /** Its beginning, as UTF-8. */
+    /** Returns the first {@code maxBytes} bytes, decoded as UTF-8. */
     public String head(int maxBytes) throws IOException {
         return new String(read(0).readNBytes(maxBytes), StandardCharsets.UTF_8);
     }
@@ -98,7 +98,10 @@ public final class Spool extends OutputStream {
         return same;
     }
 
-    /** Its content from {@code offset} on; valid until the next change, and needs no closing. */
+    /**
+     * Returns a stream of the content from {@code offset}. The stream is valid until the next modification and does not
+     * need to be closed.
+     */
     public InputStream read(long offset) {
         return new BulkInputStream() {
             private long at = offset;

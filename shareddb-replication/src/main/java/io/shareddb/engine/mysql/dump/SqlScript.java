@@ -7,9 +7,8 @@ import java.io.OutputStream;
 import java.util.regex.Pattern;
 
 /**
- * Splits a script into statements as the {@code mysql} program does. It knows quotes, comments, {@code DELIMITER} and
- * {@code USE},
- * and no other command of that program. One thread.
+ * Splits a script into statements as the {@code mysql} client does. Supports quotes, comments, {@code DELIMITER} and
+ * {@code USE}, but no other client command. Not thread-safe.
  */
 public final class SqlScript {
     private static final Pattern DUMP_BEGINS = Pattern.compile("-- (MySQL|MariaDB|Shared DB) dump");
@@ -17,7 +16,7 @@ public final class SqlScript {
     private static final String DELIMITER = "DELIMITER";
     private static final int MAX_LINE = 64;
 
-    /** No engine takes a longer statement. */
+    /** No engine accepts a longer statement. */
     private static final long MAX_STATEMENT_BYTES = 1 << 30;
 
     private final InputStream in;
@@ -38,35 +37,35 @@ public final class SqlScript {
         this.in = in;
     }
 
-    /** The line on which the last statement begins, from 1. */
+    /** Returns the line on which the last statement starts, counted from 1. */
     public long line() {
         return statementLine;
     }
 
-    /** Tells whether the script has the first line of a Shared DB backup. */
+    /** Returns whether the script has the header line of a Shared DB backup. */
     public boolean isOwnDump() {
         return ownDump;
     }
 
-    /** Tells whether the input ended before the delimiter of the last statement. */
+    /** Returns whether the input ended before the delimiter of the last statement. */
     public boolean endedWithoutDelimiter() {
         return endedWithoutDelimiter;
     }
 
-    /** Follows the session's {@code sql_mode}. */
+    /** Sets whether backslashes escape characters, which must match the session's {@code sql_mode}. */
     public void backslashEscapes(boolean on) {
         backslashEscapes = on;
     }
 
-    /** Follows the session's {@code character_set_client}. */
+    /** Sets the character set, which must match the session's {@code character_set_client}. */
     public void charset(ClientCharset client) {
         charset = client;
     }
 
     /**
-     * Replaces the content of {@code statement} by the next one, without its delimiter.
+     * Replaces the content of {@code statement} with the next statement, without its delimiter.
      *
-     * @return false at the end
+     * @return false at the end of the script
      * @throws DumpException if the script is truncated
      */
     public boolean next(Spool statement) throws IOException {
@@ -78,7 +77,7 @@ public final class SqlScript {
             }
             return false;
         }
-        boolean use = isAt("USE ") || isAt("USE\t"); // a command of the program, which the line ends too
+        boolean use = isAt("USE ") || isAt("USE\t"); // USE is a client command, which a line break terminates as well.
         while (!skip(delimiter) && !(use && (peek(0) == '\n' || peek(0) == '\r' || peek(0) < 0 || atLineComment()))) {
             int octet = peek(0);
             if (octet < 0 && !awaitsLastLine) {
@@ -99,7 +98,7 @@ public final class SqlScript {
             statementLine = line;
             if (Character.isWhitespace(octet)) {
                 take();
-            } else if (atLineComment() || isAt("--")) { // between statements, the dashes need no space
+            } else if (atLineComment() || isAt("--")) { // Between statements, the dashes need no trailing space.
                 String comment = restOfLine();
                 ownDump |= comment.startsWith("-- Shared DB dump");
                 awaitsLastLine =
@@ -131,7 +130,10 @@ public final class SqlScript {
         return peek(0) == '#' || (peek(0) == '-' && peek(1) == '-' && peek(2) <= ' ');
     }
 
-    /** Comments with a version are code, but for the one that switches the {@code mariadb} program to its sandbox. */
+    /**
+     * Returns whether a block comment starts here. Versioned comments count as code, except for the one that enables
+     * the sandbox mode of the {@code mariadb} client.
+     */
     private boolean atBlockComment() throws IOException {
         return peek(0) == '/'
                 && peek(1) == '*'
@@ -195,7 +197,7 @@ public final class SqlScript {
                 && (octet >= 0 || charset == ClientCharset.PLAIN);
     }
 
-    /** Copies a character of two bytes, whose second one may look like a backslash or a quote. */
+    /** Copies a two-byte character, if one starts here. Its second byte may look like a backslash or a quote. */
     private boolean copyPair(Spool out) throws IOException {
         boolean pair = charset != ClientCharset.PLAIN && charset.isPair(peek(0), peek(1));
         if (pair) {
@@ -227,7 +229,10 @@ public final class SqlScript {
         return true;
     }
 
-    /** Drops a carriage return before a line feed, as the program does. A backup keeps those of its routines. */
+    /**
+     * Consumes one byte. Drops a carriage return before a line feed, as the client does, except in a Shared DB backup,
+     * whose routines keep theirs.
+     */
     private int take() throws IOException {
         if (peek(0) == '\r' && peek(1) == '\n' && !ownDump) {
             at++;

@@ -8,11 +8,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Joins rows or conditions into statements of bounded length. One thread. */
+/** Joins rows or conditions into statements of bounded length. Not thread-safe. */
 public final class StatementBatch implements AutoCloseable {
     private static final int ROW_BYTES = 512 << 10;
 
-    /** With many more ranges, engines give up the index. */
+    /** Engines stop using the index if a statement has many more ranges than fit into this size. */
     private static final int CONDITION_BYTES = 8 << 10;
 
     private final String head;
@@ -21,12 +21,12 @@ public final class StatementBatch implements AutoCloseable {
     private final Spool statement;
     private final Target target;
 
-    /** Takes a statement without a delimiter, which is valid during the call. */
+    /** Receives a statement without a delimiter. The statement is valid only during the call. */
     @FunctionalInterface
     public interface Target {
         void accept(Spool statement) throws IOException;
 
-        /** Appends statements to a script. */
+        /** Returns a target that appends the statements to a script. */
         static Target script(OutputStream out) {
             return statement -> {
                 statement.write(";\n");
@@ -43,19 +43,19 @@ public final class StatementBatch implements AutoCloseable {
         this.target = target;
     }
 
-    /** For rows; {@code command} is, for example, {@code INSERT INTO `t`}. */
+    /** Creates a batch of rows. {@code command} is, for example, {@code INSERT INTO `t`}. */
     public static StatementBatch ofRows(String command, Columns columns, Workspace workspace, Target target) {
         String head = command + " (" + String.join(",", columns.names()) + ") VALUES\n";
         return new StatementBatch(head, ",\n", ROW_BYTES, workspace, target);
     }
 
-    /** For conditions, each of which finds a row to delete. */
+    /** Creates a batch of conditions, each of which selects a row to delete. */
     public static StatementBatch ofDeletes(TableName table, Workspace workspace, Target target) {
         return new StatementBatch(
                 "DELETE FROM " + table.quoted() + " WHERE ", " OR ", CONDITION_BYTES, workspace, target);
     }
 
-    /** Reads a table, and gives {@code target} the statements that insert its rows into the table {@code into}. */
+    /** Reads a table and passes {@code target} the statements that insert its rows into the table {@code into}. */
     public static TableChecksum copy(
             BulkConnection from, TableCopy table, String into, Workspace workspace, Target target) throws IOException {
         try (RowScan scan = new RowScan(from, table, workspace);
@@ -68,7 +68,7 @@ public final class StatementBatch implements AutoCloseable {
         }
     }
 
-    /** Where the next item is to be written. */
+    /** Starts the next item and returns the buffer to write it to. */
     public Spool next() throws IOException {
         if (statement.size() >= maxBytes) {
             flush();
@@ -81,7 +81,7 @@ public final class StatementBatch implements AutoCloseable {
         return statement;
     }
 
-    /** Ends the statement at hand, if there is one. */
+    /** Passes the current statement to the target, if there is one. */
     public void flush() throws IOException {
         if (statement.size() > 0) {
             target.accept(statement);
@@ -89,7 +89,7 @@ public final class StatementBatch implements AutoCloseable {
         }
     }
 
-    /** Drops what was not flushed. */
+    /** Discards the items that were not flushed. */
     @Override
     public void close() throws IOException {
         statement.close();

@@ -3,10 +3,10 @@ package io.shareddb.engine.mysql.dump;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What shows that two tables have the same rows, in whatever order. It finds accidents, not forgeries.
+ * An order-independent checksum of the rows of a table. It detects accidental differences, not deliberate tampering.
  *
- * @param checksum the sum of a 64-bit hash of each row, hexadecimal
- * @param engine null outside manifests, and in those of older versions
+ * @param checksum the sum of a 64-bit hash of each row, in hexadecimal
+ * @param engine the engine's own digest; null outside manifests and in manifests of older versions
  */
 public record TableChecksum(
         String database,
@@ -15,9 +15,9 @@ public record TableChecksum(
         String checksum,
         @Nullable EngineDigest engine) {
     /**
-     * The engine's own account of a table, which does not depend on the rows that were read from it.
+     * A digest that the engine computes itself, independently of the rows that were read from it.
      *
-     * @param sum of the CRC-32 of each row, decimal
+     * @param sum the sum of the CRC-32 of each row, in decimal
      */
     public record EngineDigest(long rows, String sum) {}
 
@@ -25,7 +25,7 @@ public record TableChecksum(
         return new TableChecksum(database, name, rows, checksum, digest);
     }
 
-    /** Tells whether {@code loaded} is this table with the same rows. */
+    /** Returns whether {@code loaded} describes the same table with the same rows. */
     public boolean isConfirmedBy(TableChecksum loaded) {
         return database.equals(loaded.database)
                 && name.equals(loaded.name)
@@ -33,7 +33,7 @@ public record TableChecksum(
                 && (engine == null || engine.equals(loaded.engine));
     }
 
-    /** Whether the rows are equal; the names may differ. */
+    /** Returns whether the rows are equal, regardless of the table names. */
     public boolean matches(TableChecksum other) {
         return rows == other.rows && checksum.equals(other.checksum);
     }

@@ -4,24 +4,24 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * What long work needs around it.
+ * The context of a long-running task.
  *
- * @param directory for temporary files
- * @param listener hears of progress at least once per megabyte
+ * @param directory the directory for temporary files
+ * @param listener receives progress reports, at least one per megabyte
  */
 public record Workspace(Path directory, Listener listener) {
-    /** Hears of progress, on any thread, and ends the work by throwing. */
+    /** Receives progress reports on any thread, and can cancel the task by throwing an exception. */
     @FunctionalInterface
     public interface Listener {
         void at(String phase) throws IOException;
     }
 
-    /** Tells what the work is at. */
+    /** Reports the current phase of the task. */
     public void report(String phase) throws IOException {
         listener.at(phase);
     }
 
-    /** An empty buffer; the caller closes it. */
+    /** Creates an empty buffer, which the caller must close. */
     public Spool spool() {
         return new Spool(directory);
     }

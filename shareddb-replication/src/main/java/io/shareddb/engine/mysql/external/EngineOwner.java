@@ -1,7 +1,7 @@
 package io.shareddb.engine.mysql.external;
 
 /**
- * The node for which an operator takes an engine.
+ * The node for which an operator claims an engine.
  *
  * @param cluster the id of the node's cluster
  * @param node the id of the node

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 /**
  * One reason why a node cannot use an engine.
  *
- * @param text the finding, and its remedy unless that is an option
+ * @param text a description of the problem, including its remedy unless the remedy is a server option
  * @param option the server option that solves the problem, as written on a command line; empty if there is none
  */
 public record EngineProblem(String text, String option) {

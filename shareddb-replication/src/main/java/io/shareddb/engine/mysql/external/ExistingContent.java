@@ -13,10 +13,10 @@ final class ExistingContent {
     private ExistingContent() {}
 
     /**
-     * Checks whether a node may take the engine, and changes nothing.
+     * Checks whether a node may claim the engine. Changes nothing.
      *
-     * @param problems receives the reasons against it
-     * @return the empty databases to drop, such as container images create
+     * @param problems receives the reasons why it may not
+     * @return the empty databases to drop, such as those that container images create
      */
     static List<String> check(AdminSession session, ExistingData existing, List<EngineProblem> problems) {
         List<String> full = Content.summary(session).databases().stream()

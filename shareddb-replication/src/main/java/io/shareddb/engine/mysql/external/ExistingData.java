@@ -1,13 +1,13 @@
 package io.shareddb.engine.mysql.external;
 
-/** What becomes of data that an engine holds when a node takes it for the first time. */
+/** The treatment of the data that an engine contains when a node claims it for the first time. */
 public enum ExistingData {
-    /** Such an engine is not taken. */
+    /** The node refuses an engine that contains data. */
     REFUSE,
 
-    /** It stays, and is the beginning of the cluster's history. */
+    /** The data is kept and becomes the start of the cluster's history. */
     KEEP,
 
-    /** A copy from another node replaces it; somebody has said so by name. */
+    /** A snapshot from another node replaces the data. An administrator has explicitly requested this. */
     REPLACE
 }

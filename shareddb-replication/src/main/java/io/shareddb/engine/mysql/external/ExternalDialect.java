@@ -6,9 +6,9 @@ import io.shareddb.engine.mysql.admin.AdminSession;
 import io.shareddb.engine.mysql.flavor.MySqlFlavor;
 import java.util.List;
 
-/** The product-specific steps of taking an external engine. Implementations are stateless. */
+/** The flavor-specific steps of claiming an external engine. Implementations are stateless. */
 public interface ExternalDialect {
-    /** Whether {@code version}, as {@code SELECT VERSION()} gives it, is of this kind. */
+    /** Returns whether {@code version}, the result of {@code SELECT VERSION()}, belongs to this flavor. */
     boolean speaks(String version);
 
     MySqlFlavor family();
@@ -23,43 +23,48 @@ public interface ExternalDialect {
     List<EngineProblem> problems(AdminSession session);
 
     /**
-     * Ends clients' sessions and those of operators, lets commits go that wait for an acknowledgement, and makes the
-     * engine read-only. What was let go and is not in the history is found by its id later.
+     * Terminates the sessions of clients and operators, releases the commits that wait for an acknowledgement, and
+     * makes the engine read-only. A released commit that is not in the history is detected later by its GTID.
      */
     void release(AdminSession session);
 
-    /** Allows the statements that follow to change the engine's own tables; {@link #release} came before. */
+    /**
+     * Allows the following statements to change the engine's system tables. Call this method after {@link #release}.
+     */
     void beginSetup(AdminSession session);
 
-    /** Settings that a managed engine is started with. */
+    /** Applies the settings with which a managed engine is started. */
     void set(AdminSession session);
 
-    /** Forgets transactions of before the engine was taken: its position is that of an engine without data. */
+    /**
+     * Erases the record of transactions from before the engine was claimed, so that its position equals that of an
+     * empty engine.
+     */
     void forgetHistory(AdminSession session);
 
     /**
-     * Gives an engine that keeps its data a position that no engine without them has, so that it and its copies alone
-     * count as being at the beginning of the history. After {@link #forgetHistory}.
+     * Gives an engine that keeps its data a position that no engine without this data has. Only this engine and its
+     * snapshots then count as being at the start of the history. Call this method after {@link #forgetHistory}.
      *
-     * @param cluster the cluster's id
+     * @param cluster the id of the cluster
      */
     void beginHistory(AdminSession session, String cluster);
 
     /**
-     * Makes the operator's account anew, with all privileges.
+     * Recreates the operator's account with all privileges.
      *
-     * @param hosts from where it logs in, as the engine sees it
+     * @param hosts the hosts from which the operator logs in, as the engine sees them
      */
     void makeOperator(AdminSession session, Credentials operator, List<String> hosts);
 
     /**
-     * The same while the engine is in use, on a connection that was logged in when the account was lost. Nothing of it
-     * is replicated.
+     * Recreates the operator's account while the engine is in use, on a connection that logged in before the account
+     * was lost. The change is not replicated.
      *
      * @param hosts as for {@link #makeOperator}
      */
     void restoreOperator(AdminSession session, Credentials operator, List<String> hosts);
 
-    /** Undoes {@link #beginSetup}. */
+    /** Reverses {@link #beginSetup}. */
     void endSetup(AdminSession session);
 }

@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
  * An engine that runs outside the operator's control. One node owns it, as the {@link OwnerMarker} records. A node with
  * a new id may inherit the engine once the {@link OwnerLease} of its predecessor has expired. Thread-safe.
  *
- * <p>{@link #start} tries once, and the caller retries. The operator cannot end the process, so {@link #kill} ends all
- * sessions and releases the commits that wait for an acknowledgement. If such a commit is not in the history, the
- * position check finds it and the node is reseeded.
+ * <p>{@link #start} tries once, and the caller retries. The operator cannot terminate the process, so {@link #kill}
+ * closes all sessions and releases the commits that wait for an acknowledgement. If such a commit is not in the
+ * history, the position check detects it and the node is reseeded.
  */
 public final class ExternalEngine implements MySqlProcess {
     private static final Logger log = LoggerFactory.getLogger(ExternalEngine.class);
@@ -53,17 +53,21 @@ public final class ExternalEngine implements MySqlProcess {
     private volatile boolean alive;
     private volatile CompletableFuture<Integer> exited = CompletableFuture.completedFuture(0);
     private final AtomicInteger kills = new AtomicInteger();
-    private boolean owned; // guarded by this: the marker said so at the last start
+    private boolean owned; // Guarded by this. Whether the marker confirmed ownership at the last start.
     private @Nullable Credentials account; // guarded by this
-    private volatile @Nullable EngineAccess access; // null when it is not there; its host is an address
+    private volatile @Nullable EngineAccess access; // Null while disconnected. Its host is a resolved address.
     private DataSourceFactory.@Nullable Connections connections; // guarded by this
     private @Nullable RestartWatch watch; // guarded by this
     private @Nullable OperatorGuard guard; // guarded by this
     private volatile @Nullable OwnerLease lease;
-    private volatile List<String> voters = List.of(); // empty while unknown
-    private List<String> hosts = List.of(); // guarded by this: where the engine sees the operator
+    private volatile List<String> voters = List.of(); // Empty while unknown.
+    private List<String> hosts = List.of(); // Guarded by this. The operator's hosts, as the engine sees them.
 
-    /** @param family which kind it is; {@link #familyOf} finds it out */
+    /**
+     * Creates an instance that is not connected yet.
+     *
+     * @param family the engine's flavor, which {@link #familyOf} detects
+     */
     public ExternalEngine(ExternalEngineConfig config, MySqlFlavor family) {
         this.config = config;
         this.dialect = dialect(config, family);
@@ -71,9 +75,9 @@ public final class ExternalEngine implements MySqlProcess {
     }
 
     /**
-     * Asks the engine which kind it is; blocks some seconds.
+     * Detects the engine's flavor. May block for several seconds.
      *
-     * @throws EngineException if it does not answer or does not let us in
+     * @throws EngineException if the engine does not respond or refuses the login
      */
     public static MySqlFlavor familyOf(ExternalEngineConfig config) {
         try (DataSourceFactory.Connections entry = open(config);
@@ -93,10 +97,10 @@ public final class ExternalEngine implements MySqlProcess {
     }
 
     /**
-     * Examines the engine of a node that has no cluster yet. Changes nothing, and may block for some seconds.
+     * Examines the engine of a node that has no cluster yet. Changes nothing, and may block for several seconds.
      *
      * @throws EngineInUseException if the operator of another node uses the engine
-     * @throws EngineException if the engine does not answer or lacks a requirement
+     * @throws EngineException if the engine does not respond or does not meet a requirement
      */
     public static FoundEngine examine(ExternalEngineConfig config) {
         try (DataSourceFactory.Connections entry = open(config);
@@ -111,7 +115,7 @@ public final class ExternalEngine implements MySqlProcess {
                     .map(EngineProblem::new)
                     .ifPresent(problems::add);
             check(config, problems);
-            if (marker.isPresent()) { // DDL that waits for the lost operator could block a listing of the tables
+            if (marker.isPresent()) { // DDL that waits for the lost operator could block a listing of the tables.
                 return new FoundEngine(kind, EngineContent.NOTHING, null, previous(session, dialect, marker.get()));
             }
             EngineContent content = Content.summary(session);
@@ -133,11 +137,11 @@ public final class ExternalEngine implements MySqlProcess {
     }
 
     /**
-     * Reads what an engine holds, to compare it with others; changes nothing, blocks for as long as {@code limit} and
-     * somewhat longer.
+     * Computes a digest of the engine's content for comparison with other engines. Changes nothing, and may block
+     * slightly longer than {@code limit}.
      *
-     * @param progress hears how far it is
-     * @throws EngineException if it does not answer
+     * @param progress receives the partial results
+     * @throws EngineException if the engine does not respond
      */
     public static ContentDigest digest(ExternalEngineConfig config, Duration limit, Consumer<ContentDigest> progress) {
         try (DataSourceFactory.Connections entry = open(config);
@@ -164,7 +168,10 @@ public final class ExternalEngine implements MySqlProcess {
         }
     }
 
-    /** As the operator's own account where the engine still knows it, else as the one that the operator was given. */
+    /**
+     * Connects with the operator's own account if the engine still accepts it, and otherwise with the configured
+     * bootstrap account.
+     */
     private static DataSourceFactory.Connections open(ExternalEngineConfig config) {
         Optional<Credentials> kept = config.operator().read();
         if (kept.isPresent()) {
@@ -180,7 +187,7 @@ public final class ExternalEngine implements MySqlProcess {
         return config.connections().open(config.host(), config.port(), config.entry());
     }
 
-    /** A session that is used for one thing and not handed on. */
+    /** Opens a short-lived session for a single task. */
     private static AdminSession enter(ExternalEngineConfig config, DataSourceFactory.Connections entry) {
         try {
             AdminSession session = AdminSession.open(entry.dataSource());
@@ -197,8 +204,9 @@ public final class ExternalEngine implements MySqlProcess {
     }
 
     /**
-     * Data are kept only where no history has begun yet. What must not be there is found by comparing: nothing is cut
-     * off.
+     * Sets the source of the committed position, which is needed because existing data can be kept only while the
+     * history is empty. Nothing is truncated; a comparison of positions detects transactions that must not be on the
+     * engine.
      */
     @Override
     public void knowCommitted(Supplier<EnginePosition> known) {
@@ -243,7 +251,7 @@ public final class ExternalEngine implements MySqlProcess {
                 opened.dataSource(),
                 from,
                 session -> dialect.restoreOperator(session, operator, from),
-                () -> {}); // the next start tries the account that was given for the first one
+                () -> {}); // The next start falls back to the bootstrap account.
         access = new EngineAccess(address, config.port(), Optional.empty(), operator, opened.dataSource(), false);
         exited = ending;
         alive = true;
@@ -260,7 +268,10 @@ public final class ExternalEngine implements MySqlProcess {
         return first;
     }
 
-    /** Looked up at each start: nobody else has to, and it may change. */
+    /**
+     * Resolves the host name. This happens at each start, because the address may change, and it spares other
+     * components the lookup.
+     */
     private String address() {
         try {
             return InetAddress.getByName(config.host()).getHostAddress();
@@ -270,7 +281,7 @@ public final class ExternalEngine implements MySqlProcess {
     }
 
     /**
-     * Takes the engine for this node. A named lock excludes other operators meanwhile.
+     * Claims the engine for this node. A named lock excludes other operators meanwhile.
      *
      * @return whether the engine starts without any data of this cluster
      */
@@ -330,7 +341,8 @@ public final class ExternalEngine implements MySqlProcess {
         // After a crash in the following steps, the position must not decide which engine is the most advanced.
         inherited.ifPresent(it -> OwnerMarker.writeVoters(session, it.node(), List.of()));
         if (inherited.isPresent() && !keepData) {
-            LoadMarker.set(session); // the old data must count neither as a base for the log nor as a complete copy
+            // The old data must count neither as a base for the log nor as a complete snapshot.
+            LoadMarker.set(session);
         }
         dialect.forgetHistory(session);
         if (keepData) {
@@ -344,7 +356,7 @@ public final class ExternalEngine implements MySqlProcess {
         String seen = session.value("SELECT USER()");
         hosts = List.of(seen.substring(seen.lastIndexOf('@') + 1));
         dialect.makeOperator(session, operator, hosts);
-        Sessions.end(session, Sessions.OPERATORS); // a predecessor may have reconnected with its old password
+        Sessions.end(session, Sessions.OPERATORS); // A predecessor may have reconnected with its old password.
         account = operator;
     }
 
@@ -360,7 +372,7 @@ public final class ExternalEngine implements MySqlProcess {
         synchronized (this) {
             if (ending == exited) {
                 alive = false;
-                leave(); // whoever waits for an answer of the former process gets an error
+                leave(); // Fails the requests that still wait for a response from the former process.
             }
         }
         ending.completeExceptionally(new EngineException("the engine at " + config.place() + ": " + why));
@@ -371,7 +383,7 @@ public final class ExternalEngine implements MySqlProcess {
         return false;
     }
 
-    /** Does not wait for the engine, which may hang: the role must go on. */
+    /** Fences the engine in the background. The engine may hang, and the role change must not wait for it. */
     @Override
     public void kill() {
         kills.incrementAndGet();
@@ -387,7 +399,7 @@ public final class ExternalEngine implements MySqlProcess {
         ending.complete(0);
     }
 
-    /** Ends what clients do there, unless the next start has done so. */
+    /** Terminates the activity of clients on the engine, unless a later start has already done so. */
     private synchronized void fence() {
         if (alive) {
             return;
@@ -398,13 +410,13 @@ public final class ExternalEngine implements MySqlProcess {
                     AdminSession session = enter(config, entry)) {
                 OwnerMarker.read(session).ifPresent(it -> it.requireOwner(session, config.place(), config.owner()));
                 dialect.release(session);
-            } catch (EngineException e) { // its next start does it before anything else
+            } catch (EngineException e) { // The next start fences the engine first.
                 log.warn("cannot fence the engine at {}: {}", config.place(), e.getMessage());
             }
         }
     }
 
-    /** Leaves it running, read-only, and without anything that asks for its operator. */
+    /** Disconnects and leaves the engine running, read-only and with no dependency on its operator. */
     @Override
     public synchronized void stop(Duration grace) {
         if (alive) {
@@ -479,7 +491,7 @@ public final class ExternalEngine implements MySqlProcess {
         throw new EngineException("cannot sync the files of the external engine at " + config.place());
     }
 
-    /** Leaves the engine as it is; {@link #stop} it first. */
+    /** Disconnects without changing the engine. Call {@link #stop} first. */
     @Override
     public synchronized void close() {
         alive = false;

@@ -5,16 +5,16 @@ import io.shareddb.engine.mysql.flavor.DataSourceFactory;
 import java.util.List;
 
 /**
- * The address of an external engine, and the node that takes it.
+ * The address of an external engine, and the node that claims it.
  *
  * @param host an address or a name
  * @param port the TCP port
  * @param entry an account with all privileges, which creates the operator's own account
  * @param operator stores the password of the operator's own account
- * @param owner the node that takes the engine
+ * @param owner the node that claims the engine
  * @param existing the treatment of data that the engine already holds
  * @param connections opens connections to the engine
- * @param dialects one dialect for each supported product
+ * @param dialects one dialect for each supported flavor
  */
 public record ExternalEngineConfig(
         String host,

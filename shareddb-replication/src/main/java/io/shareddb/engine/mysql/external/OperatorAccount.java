@@ -11,14 +11,14 @@ import java.util.Base64;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The account that an operator makes for itself over SQL. No message shows its password. Stateless. */
+/** Manages the account that an operator creates for itself over SQL. No message contains its password. Stateless. */
 public final class OperatorAccount {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int SECRET_BYTES = 24;
 
     private OperatorAccount() {}
 
-    /** With a password that lasts until the next start. */
+    /** Returns credentials with a new random password. */
     static Credentials random() {
         byte[] secret = new byte[SECRET_BYTES];
         RANDOM.nextBytes(secret);
@@ -26,7 +26,7 @@ public final class OperatorAccount {
                 EngineAccess.OPERATOR, Base64.getUrlEncoder().withoutPadding().encodeToString(secret));
     }
 
-    /** Of earlier starts, from whatever addresses those came. */
+    /** Drops the operator accounts of earlier starts, for all hosts. */
     public static void dropAll(AdminSession session) {
         for (Map<String, @Nullable String> row :
                 session.rows("SELECT host FROM mysql.user WHERE user='" + EngineAccess.OPERATOR + "'")) {
@@ -35,14 +35,17 @@ public final class OperatorAccount {
     }
 
     /**
-     * Removes what tables of rights may still say of an account that is not there; MySQL makes none of that name
-     * before.
+     * Removes the rows that the grant tables may still contain for a missing account. Until then, MySQL refuses to
+     * create an account of that name.
      */
     public static void forget(AdminSession session, String host) {
         session.execute("DROP USER IF EXISTS " + name(host));
     }
 
-    /** A statement around the account's name and password. */
+    /**
+     * Executes a statement that is built from {@code before}, the account name, {@code between}, the quoted password
+     * and {@code after}.
+     */
     public static void execute(
             AdminSession session, String before, String host, String between, Credentials operator, String after) {
         try {
@@ -54,7 +57,7 @@ public final class OperatorAccount {
         }
     }
 
-    /** Gives it all privileges. */
+    /** Grants all privileges to the account. */
     public static void grant(AdminSession session, String host) {
         session.execute("GRANT ALL PRIVILEGES ON *.* TO " + name(host) + " WITH GRANT OPTION");
     }

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Keeps the password of the operator's account on an external engine, readable by its owner alone. So the operator gets
- * in after somebody has changed or dropped the account that it was given for the first start.
+ * Stores the password of the operator's account on an external engine, in a file that only its owner can read. The
+ * operator can therefore still log in after the bootstrap account was changed or dropped.
  */
 public record OperatorFile(Path path) {
     Optional<Credentials> read() {
@@ -27,7 +27,7 @@ public record OperatorFile(Path path) {
         }
     }
 
-    /** Whole or not at all. */
+    /** Writes the password atomically. */
     void write(Credentials operator) {
 
         try {

@@ -29,7 +29,7 @@ final class OwnerLease implements AutoCloseable {
     private volatile List<String> recorded = List.of();
     private volatile boolean closed;
 
-    /** Starts to hold the lease for {@code node} on a thread of its own. */
+    /** Starts a thread that holds the lease for {@code node}. */
     OwnerLease(String place, DataSource administration, ExternalDialect dialect, String node) {
         this.administration = administration;
         this.dialect = dialect;
@@ -43,7 +43,7 @@ final class OwnerLease implements AutoCloseable {
         return session.value("SELECT IS_FREE_LOCK(" + LOCK + ")").equals("0");
     }
 
-    /** Requests that the marker lists {@code voters}, and tells whether it already does. Does not block. */
+    /** Requests that the marker lists {@code voters}, and returns whether it already does. Does not block. */
     boolean record(List<String> voters) {
         if (!voters.equals(wanted)) {
             wanted = voters;
@@ -57,7 +57,7 @@ final class OwnerLease implements AutoCloseable {
             try (AdminSession session = AdminSession.open(administration, ANSWER)) {
                 session.discardOnClose();
                 hold(session);
-            } catch (EngineException e) { // RestartWatch reports an engine that stays unreachable
+            } catch (EngineException e) { // The restart monitor reports an engine that stays unreachable.
                 log.debug("cannot renew the lease on the engine: {}", e.getMessage());
             }
             pause();

@@ -16,7 +16,7 @@ import java.util.Optional;
 record OwnerMarker(String cluster, String node, List<String> voters) {
     private static final String TABLE = "mysql.shareddb_node";
 
-    /** Returns the engine's marker, or empty if no node has taken the engine. */
+    /** Returns the engine's marker, or empty if no node has claimed the engine. */
     static Optional<OwnerMarker> read(AdminSession session) {
         return session.row("SELECT 1 FROM information_schema.tables"
                         + " WHERE table_schema='mysql' AND table_name='shareddb_node'")
@@ -31,7 +31,9 @@ record OwnerMarker(String cluster, String node, List<String> voters) {
         return ids.isEmpty() ? List.of() : List.of(ids.split(",", -1));
     }
 
-    /** Throws unless {@code own} may take the engine. The cluster id is not compared, because a recovery changes it. */
+    /**
+     * Throws unless {@code own} may claim the engine. The cluster id is not compared, because a recovery changes it.
+     */
     void requireOwner(AdminSession session, String place, EngineOwner own) {
         if (node.equals(own.node())) {
             return;

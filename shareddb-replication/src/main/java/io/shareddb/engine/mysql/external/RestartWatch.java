@@ -13,19 +13,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that an engine is another process than at the start, or gone. It asks once a second on a connection that it
- * keeps; when that breaks, it connects again, and the engine must have been up all the time, by the operator's
- * monotonic clock. Thread-safe.
+ * Detects that an engine has restarted or become unreachable. Thread-safe.
+ *
+ * <p>The monitor polls once per second on a dedicated connection and reconnects if that connection breaks. The engine's
+ * uptime must cover the entire time since the monitor started, as measured by the operator's monotonic clock.
  */
 final class RestartWatch implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RestartWatch.class);
     private static final int INTERVAL_MILLIS = 1000;
     private static final int ANSWER_MILLIS = 10_000;
 
-    /** How long nobody may answer before the engine counts as gone. */
+    /** The time without a response after which the engine counts as unreachable. */
     private static final long GONE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The engine tells its age in whole seconds. */
+    /** The engine reports its uptime in whole seconds. */
     private static final long SLACK_SECONDS = 2;
 
     private static final int ERROR_TOO_MANY_CONNECTIONS = 1040;
@@ -35,15 +36,16 @@ final class RestartWatch implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final long startNanos;
     private final long startUptime;
-    private long lastSession; // the watch's thread only
+    private long lastSession; // Monitor thread only.
 
     private record Answer(long uptime, long session) {}
 
     /**
-     * Asks for the first time.
+     * Polls the engine for the first time and starts the monitor thread.
      *
-     * @param ended hears once why the engine is not what it was, on the watch's thread; not after {@link #close}
-     * @throws EngineException if the engine does not answer
+     * @param ended receives the reason once if the engine restarts or becomes unreachable; called on the monitor
+     *     thread, and not after {@link #close}
+     * @throws EngineException if the engine does not respond
      */
     RestartWatch(String name, DataSource administration, Consumer<String> ended) {
         this.administration = administration;
@@ -85,7 +87,7 @@ final class RestartWatch implements AutoCloseable {
                 }
             } catch (EngineException | SQLException e) {
                 if (errorCode(e) == ERROR_TOO_MANY_CONNECTIONS) {
-                    lastAnswer = System.nanoTime(); // it is busy, and so it is there
+                    lastAnswer = System.nanoTime(); // An overloaded engine is still running.
                 } else if (System.nanoTime() - lastAnswer > GONE_NANOS) {
                     why = "the engine does not answer: " + rootMessage(e);
                 }
@@ -94,7 +96,7 @@ final class RestartWatch implements AutoCloseable {
                 if (closed.getCount() > 0) {
                     throw e;
                 }
-                log.debug("the connection pool was closed during a restart check"); // HikariCP 7
+                log.debug("the connection pool was closed during a restart check"); // HikariCP 7 throws this exception.
             }
         }
         if (why != null && closed.getCount() > 0) {
@@ -130,7 +132,7 @@ final class RestartWatch implements AutoCloseable {
         return 0;
     }
 
-    /** What the driver says, below what a pool says about it. */
+    /** Returns the driver's error message, unwrapped from the exceptions of the connection pool. */
     static String rootMessage(Throwable failure) {
         Throwable at = failure;
         while (at.getCause() instanceof SQLException cause) {

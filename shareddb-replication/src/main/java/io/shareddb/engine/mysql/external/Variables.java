@@ -6,12 +6,12 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * An engine's global variables at one instant; one that a version does not have reads as empty.
+ * The global variables of an engine at one instant. A variable that the engine's version lacks reads as empty.
  *
- * @param values by name in lower case
+ * @param values the values by lower-case name
  */
 public record Variables(Map<String, String> values) {
-    /** Asks the engine. */
+    /** Reads the variables from the engine. */
     public static Variables of(AdminSession session) {
         Map<String, String> values = new HashMap<>();
         session.rows("SHOW GLOBAL VARIABLES")
@@ -21,12 +21,12 @@ public record Variables(Map<String, String> values) {
         return new Variables(Map.copyOf(values));
     }
 
-    /** As the engine writes it. */
+    /** Returns the value of a variable as the engine shows it. */
     public String text(String name) {
         return values.getOrDefault(name, "");
     }
 
-    /** Whether it is a switch that is on. */
+    /** Returns whether a boolean variable is {@code ON}. */
     public boolean on(String name) {
         return text(name).equals("ON");
     }

@@ -1,6 +1,6 @@
 /**
- * Engines that somebody else runs: waiting for one, examining it, taking it for one node, noticing that it was
- * restarted. Start at {@link io.shareddb.engine.mysql.external.ExternalEngine}.
+ * Manages engines that the operator does not run itself. This package waits for an engine, examines it, claims it for
+ * one node, and detects its restarts. Start at {@link io.shareddb.engine.mysql.external.ExternalEngine}.
  */
 @NullMarked
 package io.shareddb.engine.mysql.external;

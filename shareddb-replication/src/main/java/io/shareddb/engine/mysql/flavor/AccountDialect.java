@@ -2,18 +2,21 @@ package io.shareddb.engine.mysql.flavor;
 
 import java.util.Optional;
 
-/** What a proxy must know to let clients work as accounts of this kind of engine. Stateless. */
+/** The flavor-specific statements with which a proxy lets clients use the engine's own accounts. Stateless. */
 public interface AccountDialect {
     /**
-     * A statement for a session that reads accounts, so that {@code SHOW CREATE USER} gives hashes as text; empty where
-     * it always does.
+     * Returns a statement that makes {@code SHOW CREATE USER} print hashes as text in the current session, or empty if
+     * the engine always does so.
      */
     Optional<String> showHashes();
 
     /**
-     * The statement that makes the engine believe the PROXY protocol's header, with the client's address, on
-     * connections from an address, which is the parameter; may be repeated, lasts until the engine ends. Empty where
-     * the engine knows no such header: it judges clients by the node's own address then.
+     * Returns the statement that makes the engine accept a PROXY protocol header, which carries the client's address,
+     * on connections from the address that is bound as its parameter. The statement is idempotent, and its effect lasts
+     * until the engine stops.
+     *
+     * <p>The result is empty if the engine does not support the header. Such an engine authenticates clients by the
+     * node's own address.
      */
     Optional<String> trust();
 }

@@ -4,9 +4,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 
-/** How this kind of engine tells what its connections do. Stateless. */
+/** Reads the current activity of an engine's connections. Stateless. */
 @FunctionalInterface
 public interface ActivityDialect {
-    /** All connections; {@code administration} may see them, and stays the caller's. Blocks. */
+    /**
+     * Returns the activity of all connections. {@code administration} must have the privilege to see them, and stays
+     * the caller's. Blocks.
+     */
     List<ConnectionActivity> read(Connection administration) throws SQLException;
 }

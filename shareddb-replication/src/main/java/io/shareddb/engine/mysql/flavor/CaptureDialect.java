@@ -6,25 +6,28 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How the leader's operator reads the binlog of this kind of engine: what it sends, how it frames transactions.
+ * The flavor-specific parts of reading the leader's binlog: the commands to send and the framing of transactions.
  * Stateless.
  */
 public interface CaptureDialect {
-    /** Statements that come first; each is answered with OK. */
+    /** Returns the statements to send first. The engine responds to each with OK. */
     List<String> setup(Request request);
 
-    /** Commands that follow; each is answered with OK, but the last one with the stream of events. */
+    /**
+     * Returns the commands to send after the statements. The engine responds to the last command with the event stream,
+     * and to all others with OK.
+     */
     List<Payload> commands(Request request);
 
-    /** Frames the stream that starts after {@code from}. */
+    /** Returns a framer for the stream that starts after {@code from}. */
     TransactionFramer framer(EnginePosition from);
 
     /**
-     * What is asked of the engine.
+     * The parameters of a binlog stream.
      *
-     * @param from what the capture has already
-     * @param replicaId server id that the capture goes by; differs from every engine's and every other replica's
-     * @param heartbeat how long the engine may be silent
+     * @param from the position up to which transactions were already captured
+     * @param replicaId the server id of the capture, which differs from that of every engine and every other replica
+     * @param heartbeat the interval at which an idle engine sends heartbeats
      */
     record Request(EnginePosition from, long replicaId, Duration heartbeat) {}
 }

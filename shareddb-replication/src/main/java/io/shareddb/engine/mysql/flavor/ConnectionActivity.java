@@ -3,13 +3,13 @@ package io.shareddb.engine.mysql.flavor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one connection of an engine does at this moment.
+ * The current activity of one connection of an engine.
  *
- * @param id the engine's number of it
- * @param state what the engine says that its statement does; may be empty
- * @param rowsRead by its statement; null where the engine does not tell
- * @param transaction null if none is open
- * @param blockedBy the connection that holds the row lock that it waits for; 0 for none
+ * @param id the engine's connection id
+ * @param state the state of the current statement, as the engine reports it; may be empty
+ * @param rowsRead the number of rows that the statement has read; null if the engine does not report it
+ * @param transaction the open transaction; null if there is none
+ * @param blockedBy the id of the connection that holds the row lock for which this connection waits; 0 if there is none
  */
 public record ConnectionActivity(
         long id,
@@ -17,24 +17,26 @@ public record ConnectionActivity(
         @Nullable Long rowsRead,
         @Nullable OpenTransaction transaction,
         long blockedBy) {
-    /** It waits for a lock, of whatever kind. */
+    /** Returns whether the connection waits for a lock of any kind. */
     public boolean isLocked() {
         return (transaction != null && transaction.waits())
                 || state.equals("User lock")
                 || (state.startsWith("Waiting for") && state.endsWith("lock"));
     }
 
-    /** Its commit waits for its operator, and so for a majority. */
+    /**
+     * Returns whether a commit of the connection waits for the operator's acknowledgement, and therefore for a quorum.
+     */
     public boolean isReplicating() {
         return state.contains("semi-sync ACK");
     }
 
     /**
-     * A transaction of InnoDB.
+     * An open InnoDB transaction.
      *
-     * @param millis since it began
-     * @param rows that it has changed
-     * @param waits for a row lock
+     * @param millis the time since the transaction started
+     * @param rows the number of rows that the transaction has changed
+     * @param waits whether the transaction waits for a row lock
      */
     public record OpenTransaction(long millis, long rows, boolean waits) {}
 }

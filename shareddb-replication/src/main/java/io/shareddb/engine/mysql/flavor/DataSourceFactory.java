@@ -4,23 +4,29 @@ import io.shareddb.engine.Credentials;
 import javax.sql.DataSource;
 
 /**
- * Makes connections to engines: the modules know {@code javax.sql} only, whoever assembles a node chooses driver and
- * pool. Thread-safe.
+ * Creates connection pools for engines. The modules depend on {@code javax.sql} only; the code that assembles a node
+ * chooses the driver and the pool. Thread-safe.
  */
 @FunctionalInterface
 public interface DataSourceFactory {
     /**
-     * Does not connect yet; may be called before the engine runs.
+     * Creates a pool without connecting, so this method may be called before the engine runs.
      *
-     * @param host address or name
-     * @param port TCP port
-     * @param account who to log in as
+     * @param host an address or a name
+     * @param port the TCP port
+     * @param account the account to log in with
      */
     Connections open(String host, int port, Credentials account);
 
-    /** Connections to one engine as one account. The owner closes it, which closes idle connections. */
+    /**
+     * The connections to one engine with one account. The owner must close this object, which closes the idle
+     * connections.
+     */
     interface Connections extends AutoCloseable {
-        /** UTF-8, no default database, set up with {@link InternalSessions#SETUP}; usable until {@link #close}. */
+        /**
+         * Returns the data source, which is usable until {@link #close}. Its connections use UTF-8, have no default
+         * database, and are configured with {@link InternalSessions#SETUP}.
+         */
         DataSource dataSource();
 
         @Override

@@ -5,45 +5,49 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Makes definitions give the same result on every engine. They travel as text, and each engine computes for itself what
- * the text leaves open: new columns, the order in which rows are numbered, what the settings of the session decide.
- * Stateless and thread-safe.
+ * Rewrites DDL so that it has the same result on every engine. DDL is replicated as text, and each engine evaluates by
+ * itself whatever the text leaves open: the values of new columns, the order in which rows are numbered, and anything
+ * that depends on session settings. Stateless and thread-safe.
  */
 public interface DefinitionDialect {
-    /** Whether {@link #rewrite} has to look at {@code sql}. Cheap for what defines nothing. */
+    /**
+     * Returns whether {@code sql} must be passed to {@link #rewrite}. The check is cheap for statements that are not
+     * DDL.
+     */
     boolean concerns(CharSequence sql);
 
     /**
-     * A query for the connection that will execute {@code sql}, with one row and one column. {@link #rewrite} needs the
-     * answer.
+     * Returns a query whose result {@link #rewrite} needs. The query must run on the connection that will execute
+     * {@code sql}, and returns one row with one column.
      *
      * @param sql as for {@link #rewrite}
      */
     String question(String sql, boolean backslashEscapes);
 
     /**
-     * What the leader's engine executes in place of {@code sql}.
+     * Returns the SQL that the leader's engine executes instead of {@code sql}.
      *
-     * @param sql one character for each byte; one statement or several
-     * @param backslashEscapes false when the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
-     * @param answer to {@link #question}; empty for NULL
-     * @param isTemporary whether a name, as the statement has it but in upper case, is that of a temporary table
+     * @param sql one or more statements, with one character per byte
+     * @param backslashEscapes false if the session's {@code sql_mode} contains {@code NO_BACKSLASH_ESCAPES}
+     * @param answer the result of {@link #question}; empty for NULL
+     * @param isTemporary tests whether a name, as written in the statement but in upper case, refers to a temporary
+     *     table
      */
     Rewriting rewrite(String sql, boolean backslashEscapes, String answer, Predicate<String> isTemporary);
 
     /**
-     * What is executed instead.
+     * The result of a rewrite.
      *
-     * @param sql in place of the statement
-     * @param cleanup statements to execute if it is interrupted
-     * @param refusal why nothing is executed, if that is so
+     * @param sql the SQL to execute instead of the original statement
+     * @param cleanup the statements to execute if {@code sql} is interrupted
+     * @param refusal the reason why nothing is executed, if the statement is refused
      */
     record Rewriting(String sql, List<String> cleanup, Optional<StatementPolicy.Refusal> refusal) {
         public Rewriting {
             cleanup = List.copyOf(cleanup);
         }
 
-        /** It ends the session's {@code LOCK TABLES}. */
+        /** Returns whether the SQL takes table locks, which ends the session's {@code LOCK TABLES}. */
         public boolean takesLocks() {
             return !cleanup.isEmpty();
         }

@@ -11,22 +11,25 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /**
- * Where an engine is and who we are there.
+ * The address of an engine and the operator's account on it.
  *
- * @param host address or name
- * @param port TCP port, 1 to 65535
- * @param socket its Unix socket, where this machine has it and its path is known
- * @param account the operator's own account on the engine, with all privileges; also used to capture
- * @param administration connections of that account; the caller owns and closes it
- * @param managed this operator started the engine; otherwise options of its start cannot be relied upon, and others may
- *     be connected
+ * @param host an address or a name
+ * @param port the TCP port, 1 to 65535
+ * @param socket the engine's Unix socket, if it is on this machine and its path is known
+ * @param account the operator's own account, which has all privileges and is also used by the capture
+ * @param administration connections with that account; the caller owns and closes the data source
+ * @param managed whether this operator started the engine; if not, its startup options cannot be relied upon, and other
+ *     clients may be connected
  */
 public record EngineAccess(
         String host, int port, Optional<Path> socket, Credentials account, DataSource administration, boolean managed) {
-    /** The account's name where the operator makes it itself; clients may not touch it, snapshots leave it out. */
+    /**
+     * The name of the account that the operator creates for itself. Clients may not modify this account, and snapshots
+     * omit it.
+     */
     public static final String OPERATOR = "shareddb_operator";
 
-    /** Where to connect, the cheaper way first: its Unix socket, where there is one, then TCP. */
+    /** Returns the addresses to connect to, the cheaper one first: the Unix socket, if there is one, and then TCP. */
     public List<SocketAddress> addresses() {
         return Stream.concat(
                         socket.map(UnixDomainSocketAddress::of).stream(), Stream.of(new InetSocketAddress(host, port)))

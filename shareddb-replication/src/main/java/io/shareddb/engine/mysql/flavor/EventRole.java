@@ -1,13 +1,14 @@
 package io.shareddb.engine.mysql.flavor;
 
-/** What a binlog event is to those who look for transactions. */
+/** The role of a binlog event in the framing of transactions. */
 public enum EventRole {
-    /** Names the file that the following events are in. */
+    /** Names the file that contains the following events. */
     ROTATE,
-    /** Says how the following events are written. */
+    /** Describes the format of the following events. */
     FORMAT,
     /**
-     * Its next position is the end of what the capture said that it has: everything up to there may be acknowledged.
+     * Marks the start of the stream. The event's next position is the end of the transactions that were already
+     * captured, so everything up to that position may be acknowledged.
      */
     START,
     /** Opens a transaction and carries its GTID. */
@@ -16,6 +17,6 @@ public enum EventRole {
     PART,
     /** Belongs to the open transaction and ends it. */
     END,
-    /** Nothing to do with transactions. */
+    /** Is unrelated to transactions. */
     SKIP
 }

@@ -8,25 +8,27 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * Makes a consistent copy of a running engine's files on its own disk. Stateless; one copy at a time of each engine.
+ * Makes a consistent copy of a running engine's files on the engine's own disk. Stateless. Only one copy per engine may
+ * run at a time.
  */
 public interface FileStage {
     /**
-     * Whether it can be done now; cheap.
+     * Checks whether a copy is possible now. The check is cheap.
      *
-     * @throws EngineException if not, saying why
+     * @throws EngineException with the reason if it is not
      */
     void check(EngineAccess access);
 
     /**
-     * Copies; blocks. The engine goes on to serve reads, but may apply nothing meanwhile.
+     * Copies the files and blocks until the copy is complete. The engine keeps serving reads, but may be unable to
+     * apply transactions meanwhile.
      *
-     * @param data where the engine keeps its files
-     * @param target is not there, but its parent is; afterwards an engine of the same version and options can be
-     *     started on it, as if it had been killed at the moment of the copy
-     * @param progress called several times a second; what it throws breaks the copy off
-     * @return what the copy holds at least
-     * @throws EngineException if the engine could not be copied; something may be left in {@code target}
+     * @param data the engine's data directory
+     * @param target a directory that does not exist yet, in an existing parent; afterwards, an engine with the same
+     *     version and options can start on it as if it had been killed at the moment of the copy
+     * @param progress called several times per second; an exception from it aborts the copy
+     * @return a position that the copy has reached or passed
+     * @throws EngineException if the copy failed; files may be left in {@code target}
      */
     EnginePosition copy(EngineAccess access, Path data, Path target, Consumer<SnapshotProgress> progress)
             throws IOException;

@@ -5,7 +5,7 @@ package io.shareddb.engine.mysql.flavor;
  * session inherits those values. A backup under {@code sql_select_limit} would otherwise lack rows, for example.
  */
 public final class InternalSessions {
-    /** Lifts the limits that silently shorten a result, or refuse a large one. */
+    /** Lifts the limits that silently truncate a result or refuse a large one. */
     public static final String NO_LIMITS =
             "sql_select_limit=18446744073709551615, max_join_size=18446744073709551615, sql_big_selects=1";
 

@@ -6,8 +6,10 @@ import io.shareddb.engine.mysql.history.TransactionSummary;
 import io.shareddb.log.archive.TransactionRecord;
 
 /**
- * One kind of database engine. Stateless and thread-safe. All that differs between MariaDB and MySQL is behind this
- * interface and the ones it hands out; nothing outside the family's package knows which engine it talks to.
+ * A flavor of database engine: MariaDB or MySQL. Stateless and thread-safe.
+ *
+ * <p>All differences between the two are hidden behind this interface and the dialects that it returns. No code outside
+ * a flavor's package depends on the flavor.
  */
 public interface MySqlFlavor extends EngineFamily {
     @Override
@@ -15,30 +17,33 @@ public interface MySqlFlavor extends EngineFamily {
         return TransactionSummary.of(transaction);
     }
 
-    /** How the leader's operator reads this engine's transactions. */
+    /** Returns the dialect with which the leader's operator reads the engine's transactions. */
     CaptureDialect capture();
 
-    /** How a follower's operator feeds this engine. */
+    /** Returns the dialect with which a follower's operator feeds transactions to the engine. */
     RelayDialect relay();
 
-    /** How client sessions on this engine are set up, tracked, waited for and killed. */
+    /**
+     * Returns the dialect for setting up, tracking and killing client sessions, and for making them wait for
+     * transactions.
+     */
     SessionDialect sessions();
 
-    /** How to see what connections do. */
+    /** Returns the dialect for reading the activity of connections. */
     ActivityDialect activity();
 
-    /** How clients work as the engine's own accounts. */
+    /** Returns the dialect that lets clients use the engine's own accounts. */
     AccountDialect accounts();
 
-    /** Statements that would escape the log, and why they are refused. */
+    /** Returns the policy that refuses statements which would bypass the log. */
     StatementPolicy statements();
 
-    /** How definitions get the same result on every engine. */
+    /** Returns the dialect that makes DDL produce the same result on every engine. */
     DefinitionDialect definitions();
 
-    /** How a copy of a running engine's files is made. */
+    /** Returns the copier for the files of a running engine. */
     FileStage fileStage();
 
-    /** Administers a running engine. */
+    /** Returns the administration interface of a running engine. */
     Engine administer(EngineAccess access);
 }

@@ -4,53 +4,68 @@ import io.netty.buffer.ByteBuf;
 import io.shareddb.log.position.EnginePosition;
 import java.util.List;
 
-/** How a binlog server answers this kind of engine, and what it rewrites in events. Stateless. */
+/**
+ * The flavor-specific behavior of the relay's binlog server: its responses to the engine and its changes to events.
+ * Stateless.
+ */
 public interface RelayDialect {
-    /** What {@link #isDefinition} looks at. */
+    /** The number of leading bytes that {@link #isDefinition} inspects. */
     int HEAD_BYTES = 256;
 
-    /** The version to greet with, so that the engine takes us for its like. */
+    /**
+     * Returns the server version for the greeting, which makes the engine treat the relay as a server of its own
+     * flavor.
+     */
     String greetingVersion();
 
-    /** The method by which the engine logs in. */
+    /** Returns the authentication method with which the engine logs in. */
     String authMethod();
 
-    /** A new connection of an engine. */
+    /** Creates the session for a new connection from an engine. */
     ReplicaSession session();
 
     /**
-     * Appends the event to send after the format description, with a CRC-32: from where on the stream goes. Nothing if
-     * none is needed.
+     * Appends the event that follows the format description and announces the start position of the stream, including a
+     * CRC-32. Appends nothing if the flavor needs no such event.
      */
     void writeOpening(EnginePosition from, ByteBuf out);
 
     /**
-     * Whether the transaction is a statement that the engine executes itself. It gets such a one only after it has
-     * applied all earlier ones, which may change global variables.
+     * Returns whether the transaction is a statement that the engine executes itself. The engine receives such a
+     * transaction only after it has applied all earlier ones, because they may change global variables.
      *
-     * @param head the first bytes of the transaction, {@link #HEAD_BYTES} if it has as many; not changed
+     * @param head the first {@link #HEAD_BYTES} bytes of the transaction, or all of a shorter one; not modified
      */
     boolean isDefinition(ByteBuf head);
 
-    /** The server id that the relay goes by, in events that it makes. */
+    /** Returns the server id that the relay uses in the events that it generates. */
     long serverId();
 
-    /** Whether all events must carry that id, because the engine drops its own without a word. */
+    /**
+     * Returns whether all events must carry the relay's server id, because the engine silently drops events that carry
+     * its own.
+     */
     boolean rewritesServerId();
 
     /**
-     * Reads the GTID position of a reader outside the cluster, which may hold transactions of other sources too.
+     * Parses the GTID position of a reader outside the cluster. The position may include transactions from other
+     * sources.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if {@code text} is not a valid position
      */
     EnginePosition readerPosition(String text);
 
-    /** {@code reader} without the sources that do not occur in {@code history}. */
+    /** Returns {@code reader} without the sources that do not occur in {@code history}. */
     EnginePosition withoutOtherSources(EnginePosition reader, EnginePosition history);
 
-    /** What stands for a statement that a reader may not see, so that the reader counts its GTID as executed. */
+    /**
+     * Returns the statements that replace one that a reader may not see, so that the reader still counts its GTID as
+     * executed.
+     */
     List<String> emptyStatement();
 
-    /** The statements that a whole GTID event stands for, for readers that do not know such events. */
+    /**
+     * Returns the statements that are equivalent to a complete GTID event, for readers that do not support such events.
+     */
     List<String> impliedBy(ByteBuf gtidEvent);
 }

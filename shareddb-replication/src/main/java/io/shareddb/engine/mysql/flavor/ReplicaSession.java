@@ -5,44 +5,49 @@ import io.shareddb.log.position.EnginePosition;
 import java.time.Duration;
 import java.util.List;
 
-/** What an engine that connected to replicate says, and what it is answered. One thread. */
+/**
+ * Interprets the requests of an engine that has connected as a replica, and produces the responses. Not thread-safe.
+ */
 public interface ReplicaSession {
-    /** Answers a query. */
+    /** Returns the response to a query. */
     Reply query(String sql);
 
-    /** Whether this command asks for the stream; {@code command} stays the caller's and unread. */
+    /**
+     * Returns whether this command requests the binlog stream. {@code command} stays the caller's, and its indexes do
+     * not move.
+     */
     boolean isDump(ByteBuf command);
 
     /**
-     * What the engine has, by the dump command and the queries before it.
+     * Returns the engine's position, according to the dump command and the preceding queries.
      *
-     * @param command the whole payload; stays the caller's
-     * @throws IllegalArgumentException if it cannot be told
+     * @param command the entire payload; stays the caller's
+     * @throws IllegalArgumentException if the position cannot be determined
      */
     EnginePosition position(ByteBuf command);
 
-    /** How long the engine lets us be silent; zero: for ever. */
+    /** Returns the heartbeat interval that the engine requested, or zero if it needs no heartbeats. */
     Duration heartbeat();
 
-    /** An answer. */
+    /** The response to a query. */
     sealed interface Reply permits Done, Row, Refused {}
 
-    /** OK. */
+    /** An OK response. */
     record Done() implements Reply {}
 
     /**
-     * One row.
+     * A result set with one row.
      *
-     * @param columns names
-     * @param values as text
+     * @param columns the column names
+     * @param values the values as text
      */
     record Row(List<String> columns, List<String> values) implements Reply {}
 
     /**
-     * An error.
+     * An error response.
      *
-     * @param number of the error
-     * @param message in the engine's words
+     * @param number the error number
+     * @param message the message, worded as the engine would word it
      */
     record Refused(int number, String message) implements Reply {}
 }

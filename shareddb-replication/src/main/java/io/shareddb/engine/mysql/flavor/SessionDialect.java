@@ -7,40 +7,40 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a proxy must know of client sessions on this kind of engine. Stateless. */
+/** The flavor-specific details that a proxy needs to manage client sessions. Stateless. */
 public interface SessionDialect {
     /**
-     * Sent once on each new connection for a client, and after each reset, so that the engine reports what the proxy
-     * tracks.
+     * Returns the statement that makes the engine report the state that the proxy tracks. The proxy sends it once on
+     * each new backend connection and after each reset.
      */
     default String setup() {
         return setup(Set.of());
     }
 
     /**
-     * The same for a client that wants to hear of more.
+     * Returns the setup statement for a client that tracks additional variables.
      *
-     * @param variables names in lower case; {@code *} for all
+     * @param variables the variable names in lower case; {@code *} means all variables
      */
     String setup(Set<String> variables);
 
-    /** System variables, in lower case, that {@link #setup()} makes the engine report. */
+    /** Returns the lower-case names of the system variables that {@link #setup()} makes the engine report. */
     Set<String> trackedVariables();
 
     /**
-     * What an engine says in its greeting, by which clients decide what they may ask.
+     * Returns the version string in an engine's greeting, from which clients derive the supported features.
      *
-     * @param version what {@code VERSION()} says
+     * @param version the result of {@code VERSION()}
      */
     String greetingVersion(String version);
 
-    /** A query whose single row and column is {@code 0} once the engine, following, has applied {@code gtid}. */
+    /** Returns a query that yields the single value {@code 0} once a follower's engine has applied {@code gtid}. */
     default String awaitApplied(Gtid gtid, Duration timeout) {
         return awaitPosition(gtid.text(), timeout);
     }
 
     /**
-     * A query whose single row and column is {@code 0} once the engine, following, has applied everything up to
+     * Returns a query that yields the single value {@code 0} once a follower's engine has applied everything up to
      * {@code position}.
      */
     default String awaitApplied(EnginePosition position, Duration timeout) {
@@ -50,34 +50,39 @@ public interface SessionDialect {
     /** Returns the query of {@link #awaitApplied} for a GTID or position in the engine's notation. */
     String awaitPosition(String position, Duration timeout);
 
-    /** The statement that ends {@code connectionId} or only its statement without breaking a commit that waits. */
+    /**
+     * Returns the statement that kills connection {@code connectionId}, or only its current query, without interrupting
+     * a commit that is waiting.
+     */
     String kill(long connectionId, boolean queryOnly);
 
     /**
-     * Whether a reset session has the engine's own character set and collation, and not those that its client logged in
-     * with.
+     * Returns whether a reset restores the engine's default character set and collation instead of those with which the
+     * client logged in.
      */
     boolean resetForgetsCharset();
 
     /**
-     * What the engine tells a client (error 4031) before it hangs up on it for doing nothing; empty if it just does.
+     * Returns the message of error 4031, which the engine sends before it disconnects an idle client, or empty if the
+     * engine disconnects silently.
      */
     Optional<String> idleTooLong();
 
     /**
-     * The session variable that reports the GTID of a commit, in lower case; empty if the family has a tracker of its
-     * own.
+     * Returns the lower-case name of the session variable that reports the GTID of a commit, or an empty string if the
+     * flavor has a dedicated GTID tracker.
      */
     String gtidVariable();
 
     /**
-     * Session variables, in lower case, that {@link #setup} makes the engine report, each with the only value that
-     * clients may give them, as the engine reports it. A session that got round {@link StatementPolicy} (with SQL put
-     * together at run time, say) is closed when another value is reported. Engines report assignments that change
-     * nothing as well.
+     * Returns the protected session variables by lower-case name, each with the only value that clients may assign, as
+     * the engine reports it. {@link #setup} makes the engine report these variables.
+     *
+     * <p>A session that bypasses {@link StatementPolicy}, for example with dynamic SQL, is closed when the engine
+     * reports another value. Engines also report assignments that change nothing.
      */
     Map<String, String> fencedVariables();
 
-    /** Whether an engine of {@code version} still has {@code COM_PROCESS_INFO}. */
+    /** Returns whether an engine of {@code version} still supports {@code COM_PROCESS_INFO}. */
     boolean knowsProcessInfo(String version);
 }

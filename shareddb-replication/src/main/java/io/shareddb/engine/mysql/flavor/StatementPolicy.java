@@ -4,44 +4,48 @@ import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
 /**
- * One table of statements that would escape the log, change what replication relies on, or stop the engine. Stateless.
+ * Refuses statements that would bypass the log, change settings on which replication relies, or stop the engine.
+ * Stateless.
  *
- * <p>It stops accidents, not attackers: SQL that is put together at run time ({@code PREPARE … FROM @variable}) is not
- * seen. {@link SessionDialect#fencedVariables} catches the worst of that.
+ * <p>The policy prevents accidents, not attacks: it does not see dynamic SQL such as {@code PREPARE … FROM @variable}.
+ * {@link SessionDialect#fencedVariables} catches the most harmful of those cases.
  */
 public interface StatementPolicy {
     /**
-     * Looks at one statement or several separated by semicolons.
+     * Checks one statement, or several that are separated by semicolons.
      *
-     * @param sql as the client sent it; comments, executable comments, quoting and letter case are seen through
-     * @param backslashEscapes false when the session's {@code sql_mode} has {@code NO_BACKSLASH_ESCAPES}
-     * @return why it is refused and what to do instead, or empty
+     * @param sql the text as the client sent it; comments, executable comments, quoting and letter case do not hide a
+     *     statement
+     * @param backslashEscapes false if the session's {@code sql_mode} contains {@code NO_BACKSLASH_ESCAPES}
+     * @return the reason for the refusal and an alternative, or empty if the text is allowed
      */
     Optional<Refusal> refuse(CharSequence sql, boolean backslashEscapes);
 
     /**
-     * As {@link #refuse(CharSequence, boolean)}, without decoding; cheap for what is harmless.
+     * Checks text like {@link #refuse(CharSequence, boolean)}, but without decoding it. The check is cheap for harmless
+     * statements.
      *
-     * @param sql the readable bytes, in a character set that extends ASCII; stays the caller's, indexes are not moved
+     * @param sql the readable bytes, in a character set that extends ASCII; stays the caller's, and its indexes do not
+     *     move
      */
     default Optional<Refusal> refuse(ByteBuf sql, boolean backslashEscapes) {
         return refuse(new AsciiText(sql, sql.readerIndex(), sql.readableBytes()), backslashEscapes);
     }
 
     /**
-     * For text that is refused: the same without what a dump of a whole server holds of the cluster's own. Each such
-     * statement is replaced by one that changes nothing and leaves a warning.
+     * Rewrites refused text so that it skips the statements with which a full server dump would overwrite the cluster's
+     * own state. Each such statement is replaced with one that changes nothing and raises a warning.
      *
-     * @param database the session's default one; empty for none
-     * @return empty if it stays refused
+     * @param database the session's default database; empty if there is none
+     * @return the rewritten text, or empty if the text is still refused
      */
     Optional<String> passOver(String sql, boolean backslashEscapes, String database);
 
     /**
-     * A statement that is not let through.
+     * The reason why a statement is refused.
      *
-     * @param statement what it is, for example {@code SET sql_log_bin}
-     * @param reason what it would break, and what to do instead
+     * @param statement the kind of statement, for example {@code SET sql_log_bin}
+     * @param reason the harm that the statement would do, and an alternative
      */
     record Refusal(String statement, String reason) {}
 }

@@ -5,22 +5,22 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.log.position.Gtid;
 import io.shareddb.protocol.binlog.EventHeader;
 
-/** Finds the transactions in one engine's stream of binlog events. One thread. */
+/** Finds the transaction boundaries in one engine's stream of binlog events. Not thread-safe. */
 public interface TransactionFramer {
-    /** Of longer events only so many bytes are shown. */
+    /** The maximum number of leading bytes of an event that the framer receives. */
     int VISIBLE_BYTES = 64 << 10;
 
     /**
-     * Says what the next event is.
+     * Classifies the next event.
      *
-     * @param header its header
-     * @param event the event with its header; without its checksum; of a long one the first {@link #VISIBLE_BYTES}.
-     *     Stays the caller's
-     * @throws EngineException if the stream breaks a rule that the history relies on: a GTID that does not follow the
-     *     one before, say. Nothing more can be captured then
+     * @param header the header of the event
+     * @param event the event with its header and without its checksum, limited to the first {@link #VISIBLE_BYTES}
+     *     bytes; stays the caller's
+     * @throws EngineException if the stream violates a rule on which the history relies, for example if a GTID does not
+     *     follow its predecessor; nothing more can be captured afterwards
      */
     EventRole next(EventHeader header, ByteBuf event);
 
-    /** The GTID of the transaction that was opened last. */
+    /** Returns the GTID of the most recently opened transaction. */
     Gtid gtid();
 }

@@ -8,9 +8,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices transactions that may change what accounts may do: {@code GRANT}, {@code ALTER USER},
- * {@code FLUSH PRIVILEGES} and the like. Other definitions may look like them, {@code CREATE TABLE users} for example;
- * nothing that changes rows alone does. Stateless.
+ * Detects transactions that may change accounts or privileges, such as {@code GRANT}, {@code ALTER USER} and
+ * {@code FLUSH PRIVILEGES}. Other DDL, such as {@code CREATE TABLE users}, can cause a false positive. A transaction
+ * that only changes rows never matches. Stateless.
  */
 final class AccountStatements {
     private static final int HEADER_BYTES = 19;
@@ -24,7 +24,10 @@ final class AccountStatements {
     private AccountStatements() {}
 
     /**
-     * @param whole a transaction, its GTID event first; null for one that is too large to be a statement alone
+     * Returns whether the transaction may contain an account statement.
+     *
+     * @param whole the events of a transaction, starting with its GTID event, or null if it is too large to be a single
+     *     statement
      */
     static boolean mayBeIn(@Nullable ByteBuffer whole) {
         if (whole == null) {

@@ -11,16 +11,22 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Collects consecutive transactions for an {@link IndexBlock}, in about 1 MB of memory. One thread. */
+/** Collects consecutive transactions for an {@link IndexBlock}, using about 1 MB of memory. Not thread-safe. */
 final class BlockBuilder {
     private static final int MOST_TRANSACTIONS = 4096;
     private static final long MOST_BYTES = 8 << 20;
     private static final int MOST_POSTINGS = 60_000;
 
-    /** Of one transaction. Beyond that, a search for any key of its tables reads it. */
+    /**
+     * The maximum number of keys indexed for one transaction. If a transaction has more, every key search on the
+     * affected tables reads it.
+     */
     private static final int MOST_KEYS = 70_000;
 
-    /** The overview of a smaller transaction is read from the log. */
+    /**
+     * The transaction size from which the overview is stored in the block. Overviews of smaller transactions are read
+     * from the log.
+     */
     private static final long LARGE_BYTES = 16 << 10;
 
     private final long first;
@@ -38,7 +44,7 @@ final class BlockBuilder {
         return first;
     }
 
-    /** The transaction to add next. */
+    /** Returns the sequence number of the next transaction to add. */
     long next() {
         return first + transactions;
     }
@@ -47,7 +53,9 @@ final class BlockBuilder {
         return transactions >= MOST_TRANSACTIONS || bytes >= MOST_BYTES || size >= MOST_POSTINGS;
     }
 
-    /** Calls {@code pace} between events. After an exception the builder is of no use. */
+    /**
+     * Adds a transaction, and calls {@code pace} between its events. The builder must be discarded after an exception.
+     */
     void add(TransactionRecord transaction, Runnable pace) {
         int limit = size + MOST_KEYS;
         Set<String> unlisted = new HashSet<>();

@@ -5,8 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names a transaction from within: a savepoint that is set just before the commit. Engines write savepoints to their
- * binlog, so the log has the name if and only if it has the transaction. It needs no privilege and no table.
+ * Identifies a transaction by a savepoint that is set just before the commit. Engines write savepoints to the binlog,
+ * so the log contains the marker if and only if it contains the transaction. A marker needs no privilege and no table.
  *
  * @param id 32 hexadecimal digits
  */
@@ -14,7 +14,9 @@ public record CommitMarker(String id) {
     private static final String PREFIX = "shareddb_";
     private static final Pattern LOGGED = Pattern.compile("SAVEPOINT [`\"]?" + PREFIX + "([0-9a-f]{32})[`\"]?");
 
-    /** What sets it. It is logged only if the transaction has changed rows before. */
+    /**
+     * Returns the statement that sets the marker. The engine logs it only if the transaction has already changed rows.
+     */
     public String sql() {
         return "SAVEPOINT " + PREFIX + id;
     }

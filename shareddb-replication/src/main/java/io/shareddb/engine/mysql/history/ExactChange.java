@@ -14,25 +14,28 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A changed row that can be written back without loss: each text is a {@link Text}, and no {@code String}.
+ * A row change that can be written back without loss. Character values are {@link Text} objects, never strings.
  *
- * @param table the table as it was then
+ * @param table the table definition at the time of the change
  * @param foreignKeyChecks whether the session that made the change checked foreign keys
  */
 public record ExactChange(TableMapEvent table, RowsEvent.Change change, boolean foreignKeyChecks) {
-    /** The value that an {@code ENUM} stores for invalid input. Engines show it like an empty label. */
+    /** The value that an {@code ENUM} stores for invalid input. Engines display it like an empty label. */
     public static final Long ENUM_ERROR = 0L;
 
-    /** The bytes of a text, with the number of its column's collation. */
+    /** The raw bytes of a character value, with the collation ID of its column. */
     public record Text(Bytes bytes, int collation) {
-        /** Decodes the text for people. Bytes without a character in Java are lost. */
+        /** Decodes the text for display. Bytes that Java cannot map to a character are lost. */
         @Override
         public String toString() {
             return bytes.toString(Collation.columnCharset(collation));
         }
     }
 
-    /** Returns the first rows of {@code transaction}: at most {@code limit}, in about {@code maxBytes} of heap. */
+    /**
+     * Returns the first row changes of {@code transaction}. The result has at most {@code limit} changes and uses at
+     * most about {@code maxBytes} of heap.
+     */
     public static List<ExactChange> allOf(TransactionRecord transaction, int limit, long maxBytes) {
         List<ExactChange> changes = new ArrayList<>();
         Map<Long, TableMapEvent> tables = new HashMap<>();

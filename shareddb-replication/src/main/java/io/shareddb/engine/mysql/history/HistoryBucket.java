@@ -1,4 +1,4 @@
 package io.shareddb.engine.mysql.history;
 
-/** What happened in one part of a period: numbers of transactions and of rows. */
+/** The numbers of transactions and of changed rows in one time interval. */
 public record HistoryBucket(long transactions, long inserted, long updated, long deleted) {}

@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Which transactions are wanted.
+ * The criteria of a search in the transaction history. An empty criterion matches every transaction.
  *
- * @param table {@code database.table} that they changed; empty: any
- * @param kind what they did; empty: anything
- * @param text part of their GTID, of a statement or of a table's name, in any case; empty: anything
- * @param key of a row of {@code table} that they changed, as {@link RowKeys} writes it; empty: any
+ * @param table a changed table, as {@code database.table}
+ * @param kind the kind of change
+ * @param text a case-insensitive substring of the GTID, of a statement or of a table name
+ * @param key the primary key of a changed row of {@code table}, in the format of {@link RowKeys}
  */
 public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optional<String> text, Optional<String> key) {
     public HistoryFilter {
@@ -19,17 +19,17 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
         }
     }
 
-    /** For any row. */
+    /** Creates a filter without a key. */
     public HistoryFilter(Optional<String> table, Optional<Kind> kind, Optional<String> text) {
         this(table, kind, text, Optional.empty());
     }
 
-    /** What a transaction did to at least one table. */
+    /** A kind of change that a transaction made to at least one table. */
     public enum Kind {
         INSERT,
         UPDATE,
         DELETE,
-        /** A statement that is in the history as text, mostly a change of definitions. */
+        /** A statement that is logged as text, usually DDL. */
         SCHEMA;
 
         boolean isIn(TableCounts table) {
@@ -42,13 +42,16 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
         }
     }
 
-    /** The cluster's own database, with its audit log: left out unless a table of it is asked for. */
+    /**
+     * The prefix of the cluster's internal database, which holds the audit log. Its transactions match only if the
+     * filter names one of its tables.
+     */
     private static final String OWN = "shareddb.";
 
     private static final Pattern OWN_DEFINITION =
             Pattern.compile("CREATE (TABLE|DATABASE) IF NOT EXISTS shareddb(\\.|$)");
 
-    /** Looks at all but the key. */
+    /** Returns whether the transaction meets all criteria except the key. */
     boolean matches(TransactionOverview transaction) {
         return (table.isPresent() || !isOwn(transaction))
                 && rowsMatch(transaction)
@@ -85,7 +88,9 @@ public record HistoryFilter(Optional<String> table, Optional<Kind> kind, Optiona
         return kind.map(wanted -> wanted.isIn(table)).orElse(true);
     }
 
-    /** The statement may leave out the database. */
+    /**
+     * Returns whether the statement contains the table name. The database is ignored, because statements may omit it.
+     */
     private static boolean names(String statement, String table) {
         return statement.contains(table.substring(table.indexOf('.') + 1));
     }

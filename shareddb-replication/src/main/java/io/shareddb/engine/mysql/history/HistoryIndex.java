@@ -15,8 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which transactions changed which tables and rows. It is derived from the log, and any part of it may be missing:
- * searches read the log for those transactions. Thread-safe, but only one thread may {@link #update}.
+ * An index from tables and rows to the transactions that changed them. The index is derived from the log, and any part
+ * of it may be missing. Searches read the log for transactions that are not indexed.
+ *
+ * <p>Thread-safe, but only one thread may call {@link #update}.
  */
 public final class HistoryIndex {
     private static final Logger log = LoggerFactory.getLogger(HistoryIndex.class);
@@ -26,7 +28,7 @@ public final class HistoryIndex {
     private final NavigableMap<Long, IndexBlock> blocks = new ConcurrentSkipListMap<>();
     private @Nullable BlockBuilder unfinished;
 
-    /** Lists the files in {@code directory}, which must be deleted whenever the log is replaced. */
+    /** Opens the index in {@code directory}. The directory must be deleted whenever the log is replaced. */
     public HistoryIndex(Path directory, LogArchive archive) throws IOException {
         this.directory = directory;
         this.archive = archive;
@@ -38,10 +40,10 @@ public final class HistoryIndex {
     }
 
     /**
-     * Drops what the log has dropped, and works on the oldest block that is missing.
+     * Deletes the blocks whose transactions have left the log, and builds the oldest missing block.
      *
-     * @param pace called often; it may wait, or throw to end the work
-     * @return whether a block was finished, so that there may be more to do
+     * @param pace called frequently; it may block to slow the work down, or throw to abort it
+     * @return whether a block was completed, in which case more work may remain
      */
     public boolean update(Runnable pace) throws IOException, InterruptedException {
         long last = archive.committed().seq();
@@ -72,14 +74,14 @@ public final class HistoryIndex {
         return true;
     }
 
-    /** The block that has {@code seq}; null if there is none. */
+    /** Returns the block that covers {@code seq}, or null if there is none. */
     @Nullable
     IndexBlock blockOf(long seq) {
         Map.Entry<Long, IndexBlock> below = blocks.floorEntry(seq);
         return below != null && below.getValue().last() >= seq ? below.getValue() : null;
     }
 
-    /** The next update makes it again. */
+    /** Deletes an unreadable block. The next update rebuilds it. */
     void damaged(IndexBlock block, IOException cause) {
         log.info("{} cannot be read and will be recreated: {}", block.file(), FailureText.of(cause));
         drop(block);

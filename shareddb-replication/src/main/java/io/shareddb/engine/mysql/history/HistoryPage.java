@@ -3,10 +3,11 @@ package io.shareddb.engine.mysql.history;
 import java.util.List;
 
 /**
- * Transactions that were found, the newest first.
+ * One page of search results, newest first.
  *
- * @param before where to go on: older ones than this; 0 if there are none
- * @param complete false if the time was up before enough were found
+ * @param before the exclusive upper bound on sequence numbers for the next page, or 0 if there are no older
+ *     transactions
+ * @param complete false if the search timed out before the page was full
  */
 public record HistoryPage(List<TransactionOverview> transactions, long before, boolean complete) {
     public HistoryPage {

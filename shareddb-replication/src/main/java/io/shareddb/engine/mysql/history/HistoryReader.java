@@ -9,12 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads committed transactions by number, fastest in ascending order. One thread; reads files. */
+/**
+ * Reads committed transactions by sequence number. Reading in ascending order is fastest. Not thread-safe; performs
+ * blocking file I/O.
+ */
 final class HistoryReader implements AutoCloseable {
-    /** How much of a transaction is read for an overview that the index does not have. */
+    /** The number of bytes of a transaction that are read for an overview that is not in the index. */
     private static final long OVERVIEW_BYTES = 1 << 20;
 
-    /** Reading on over this many bytes costs about as much as starting at a checkpoint. */
+    /** The distance at which scanning forward costs about as much as seeking to a checkpoint. */
     private static final long NEAR_BYTES = 64 << 10;
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
@@ -31,7 +34,11 @@ final class HistoryReader implements AutoCloseable {
         this.index = index;
     }
 
-    /** Throws {@link IllegalStateException} if the log does not have it. */
+    /**
+     * Returns the transaction with the given sequence number.
+     *
+     * @throws IllegalStateException if the log does not contain the transaction
+     */
     TransactionRecord transaction(long seq) throws InterruptedException {
         TransactionCursor open = cursor;
         TransactionRecord at = current;
@@ -61,7 +68,10 @@ final class HistoryReader implements AutoCloseable {
         return known != null ? known.timestampMillis() : transaction(seq).timestampMillis();
     }
 
-    /** The overview if it matches. All of a large transaction is read where its beginning does not match. */
+    /**
+     * Returns the overview of the transaction if it matches the filter. If the beginning of a large transaction does
+     * not match, the whole transaction is read.
+     */
     Optional<TransactionOverview> matching(long seq, HistoryFilter filter) throws InterruptedException {
         TransactionOverview overview = overview(seq);
         if (!filter.matches(overview) && !overview.complete() && indexed(seq) == null) {

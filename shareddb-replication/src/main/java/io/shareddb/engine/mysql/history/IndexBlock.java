@@ -24,11 +24,11 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * The index of consecutive transactions: a file {@code FIRST-LAST.block} that never changes. Thread-safe.
+ * The index of a range of consecutive transactions, stored in an immutable file {@code FIRST-LAST.block}. Thread-safe.
  *
  * <pre>
  * int version | int number of postings | postings, ascending: long (term &lt;&lt; 15 | seq - first)
- * int number of overviews | overviews of large transactions | int CRC32C of all before
+ * int number of overviews | overviews of large transactions | int CRC32C of all preceding bytes
  * </pre>
  */
 final class IndexBlock {
@@ -49,7 +49,10 @@ final class IndexBlock {
         this.last = last;
     }
 
-    /** Empty if {@code file} has another name. It is not read yet. */
+    /**
+     * Returns the block stored in {@code file}, or empty if the file name is not that of a block. The file is not read
+     * yet.
+     */
     static Optional<IndexBlock> of(Path file) {
         Matcher name = NAME.matcher(file.getFileName().toString());
         return name.matches()
@@ -61,7 +64,7 @@ final class IndexBlock {
         return term << OFFSET_BITS | offset;
     }
 
-    /** Does not sync: a torn file fails its checksum, and is made again. */
+    /** Writes a block without syncing it. A torn file fails its checksum and is rebuilt. */
     static IndexBlock write(Path directory, long first, long last, long[] postings, List<TransactionOverview> overviews)
             throws IOException {
         IndexBlock block = new IndexBlock(directory.resolve(first + "-" + last + ".block"), first, last);
@@ -95,7 +98,7 @@ final class IndexBlock {
         return file;
     }
 
-    /** The transactions with one of {@code terms}, counted from {@link #first}. */
+    /** Returns the transactions that have any of {@code terms}, as offsets from {@link #first}. */
     BitSet find(List<Long> terms) throws IOException {
         verify();
         BitSet found = new BitSet();
@@ -144,7 +147,7 @@ final class IndexBlock {
         return ByteBuffer.wrap(bytes);
     }
 
-    /** The overviews of its large transactions, by sequence number. */
+    /** Returns the overviews of the large transactions in this block, keyed by sequence number. */
     Map<Long, TransactionOverview> overviews() throws IOException {
         verify();
         Map<Long, TransactionOverview> all = new HashMap<>();

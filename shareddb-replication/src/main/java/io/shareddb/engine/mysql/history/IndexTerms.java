@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the index knows transactions by: hashes of 48 bits. Two terms may collide, so whatever the index finds is
- * checked against the log. The hash is part of the files' format. Stateless.
+ * Computes the terms under which transactions are indexed. A term is a 48-bit hash. Terms can collide, so every index
+ * hit is verified against the log. The hash function is part of the file format. Stateless.
  */
 final class IndexTerms {
     private static final long FNV_BASIS = 0xcbf29ce484222325L;
@@ -21,7 +21,9 @@ final class IndexTerms {
         return hash("key", table, key);
     }
 
-    /** Stands for all keys of {@code table}, where a transaction has too many. */
+    /**
+     * Returns the wildcard term for all keys of {@code table}. It is used for transactions with too many keys to index.
+     */
     static long anyKey(String table) {
         return hash("any key", table);
     }
@@ -30,7 +32,7 @@ final class IndexTerms {
         return hash("marker", marker.id());
     }
 
-    /** The terms of {@code transaction}, but for keys and marker. */
+    /** Returns the terms of {@code transaction}, except those for its keys and its commit marker. */
     static Set<Long> of(TransactionOverview transaction) {
         Set<Long> terms = new HashSet<>();
         boolean listed = !HistoryFilter.isOwn(transaction);
@@ -52,7 +54,7 @@ final class IndexTerms {
         return terms;
     }
 
-    /** Every transaction that matches {@code filter} has one of these. */
+    /** Returns the search terms for {@code filter}. Every matching transaction has at least one of them. */
     static List<Long> anyOf(HistoryFilter filter) {
         String table = filter.table().orElse("");
         List<Long> terms = new ArrayList<>();
@@ -76,7 +78,7 @@ final class IndexTerms {
         return hash(kind.name(), table);
     }
 
-    /** FNV-1a, folded. */
+    /** Computes an FNV-1a hash, folded to 48 bits. */
     private static long hash(String... parts) {
         long hash = FNV_BASIS;
         for (String part : parts) {

@@ -11,13 +11,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * A statement that the log holds as text, so that each engine executes it itself.
+ * A statement that is logged as text, so that each engine executes it itself.
  *
- * @param database current when it ran; empty for none
- * @param sql one character for each byte; may contain passwords
+ * @param database the default database of the statement, or empty if there was none
+ * @param sql the statement, with one character per byte; may contain passwords
  */
 public record LoggedDefinition(long seq, String database, String sql) {
-    /** The statement that {@code whole} begins with; empty for a transaction of rows. */
+    /** Returns the statement with which {@code whole} begins, or empty if the transaction consists of row changes. */
     static Optional<LoggedDefinition> in(long seq, ByteBuffer whole) {
         ByteBuf events = Unpooled.wrappedBuffer(whole);
         while (events.readableBytes() >= EventHeader.BYTES && EventHeader.type(events) != EventType.TABLE_MAP) {

@@ -25,14 +25,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A changed row as the binlog has it. From it come {@code BINLOG} statements, which change a row without running
+ * A row change in binlog format. It is used to build {@code BINLOG} statements, which change a row without firing
  * triggers.
  *
- * @param tableMap the whole event that describes its table
- * @param columns how many the table has
- * @param version2 the engine writes MySQL's form of row events
- * @param before null for an insert
- * @param after null for a delete
+ * @param tableMap the complete table map event
+ * @param columns the number of columns of the table
+ * @param version2 whether the engine writes version 2 row events, as MySQL does
+ * @param before the row before the change, or null for an insert
+ * @param after the row after the change, or null for a delete
  */
 public record LoggedRow(
         Bytes tableMap,
@@ -43,7 +43,10 @@ public record LoggedRow(
     private static final int TABLE_ID_BYTES = 6;
     private static final int END_OF_STATEMENT = 1;
 
-    /** All rows of {@code transaction}, which must fit into memory, in order. Reads files. */
+    /**
+     * Returns all row changes of {@code transaction} in order. The transaction must fit in memory. Performs blocking
+     * file I/O.
+     */
     public static List<LoggedRow> allOf(TransactionRecord transaction) {
         record Table(Bytes event, TableMapEvent map) {}
         Map<Long, Table> tables = new HashMap<>();
@@ -73,18 +76,22 @@ public record LoggedRow(
         return rows;
     }
 
-    /** What a session executes first, outside a transaction; {@code format} is the binlog's format description. */
+    /**
+     * Returns the statements that a session must execute first, outside a transaction.
+     *
+     * @param format the format description event of the binlog
+     */
     public List<String> setup(ByteBuffer format) {
         String description = binlog(Unpooled.wrappedBuffer(format));
-        // After a format description, MySQL expects to be given the next GTID.
+        // After a format description event, MySQL expects gtid_next to be set.
         return version2 ? List.of(description, "SET gtid_next = 'AUTOMATIC'") : List.of(description);
     }
 
     /**
-     * The statement that changes a row of its table.
+     * Returns a {@code BINLOG} statement that changes a row of this table.
      *
-     * @param from finds the row; null to insert one
-     * @param to what it becomes; null to delete it
+     * @param from the image that identifies the row, or null to insert a row
+     * @param to the new image, or null to delete the row
      */
     public String statement(@Nullable RowImage from, @Nullable RowImage to, boolean foreignKeyChecks) {
         ByteBuf map = tableMap.toByteBuf();
@@ -92,7 +99,7 @@ public record LoggedRow(
                 .writeBytes(map, EventHeader.BYTES, TABLE_ID_BYTES)
                 .writeShortLE(END_OF_STATEMENT | (foreignKeyChecks ? 0 : RowsEvent.NO_FOREIGN_KEY_CHECKS));
         if (version2) {
-            body.writeShortLE(Short.BYTES); // no more data than this length
+            body.writeShortLE(Short.BYTES); // The length of the extra data, which counts only this field.
         }
         Fields.writeLengthEncodedInt(body, columns);
         List<RowImage> images =
@@ -100,7 +107,7 @@ public record LoggedRow(
         images.forEach(image -> image.columns().write(body));
         images.forEach(image -> image.content().write(body));
         body.writeZero(Checksum.CRC32.bytes());
-        // Write, update and delete have consecutive numbers.
+        // The write, update and delete events have consecutive type codes.
         int type =
                 (version2 ? EventType.WRITE_ROWS : EventType.WRITE_ROWS_V1) + (from == null ? 0 : to == null ? 2 : 1);
         ByteBuf event = Unpooled.buffer();

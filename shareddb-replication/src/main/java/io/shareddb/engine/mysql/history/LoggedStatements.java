@@ -40,7 +40,7 @@ public final class LoggedStatements implements CommitObserver {
         try {
             LoggedDefinition.in(seq, events)
                     .ifPresent(definition -> definitionListeners.forEach(listener -> listener.accept(definition)));
-        } catch (RuntimeException e) { // a client's statement must not stop the log
+        } catch (RuntimeException e) { // A client's statement must not stop the log.
             log.warn("cannot examine a DDL statement: seq={}", seq, e);
         }
     }

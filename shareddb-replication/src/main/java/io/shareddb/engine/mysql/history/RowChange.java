@@ -3,9 +3,9 @@ package io.shareddb.engine.mysql.history;
 import io.shareddb.protocol.binlog.row.RowsEvent;
 import io.shareddb.protocol.binlog.row.TableMapEvent;
 
-/** One changed row and its table, as the table was then. */
+/** A changed row, with the definition of its table at the time of the change. */
 public record RowChange(TableMapEvent table, RowsEvent.Change change) {
-    /** What its values take of the heap, roughly. */
+    /** Returns the approximate heap size of the row values, in bytes. */
     public long heapBytes() {
         return TransactionDecoder.heapBytes(change.before()) + TransactionDecoder.heapBytes(change.after());
     }

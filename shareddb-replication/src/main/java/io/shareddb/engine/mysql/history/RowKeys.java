@@ -12,13 +12,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Primary keys as text: their values joined by commas, bytes in Base64. Stateless. */
+/**
+ * Formats primary keys as text. The column values are joined with commas, and binary values are encoded in Base64.
+ * Stateless.
+ */
 public final class RowKeys {
     private static final Pattern UUID_TEXT = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private RowKeys() {}
 
-    /** The key of {@code row}; empty if its table has none. */
+    /** Returns the primary key of {@code row}, or an empty string if the table has no primary key. */
     public static String text(TableMapEvent table, List<@Nullable Object> row) {
         StringJoiner key = new StringJoiner(",");
         for (int column : table.key()) {

@@ -9,16 +9,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** Finds the changes of one row in a transaction. Stateless; reads files. */
+/** Finds the changes of one row in a transaction. Stateless; performs blocking file I/O. */
 public final class RowSearch {
     private RowSearch() {}
 
     /**
-     * The changes in order.
+     * Returns the changes of the row in order.
      *
-     * @param table {@code database.table}
-     * @param key before or after the change, as {@link RowKeys} writes it
-     * @param maxBytes of the heap that they may take, roughly; the first one is always returned
+     * @param table the table, as {@code database.table}
+     * @param key the primary key before or after the change, in the format of {@link RowKeys}
+     * @param maxBytes the approximate heap limit for the result; the first change is always returned
      */
     public static List<RowChange> changes(TransactionRecord transaction, String table, String key, long maxBytes) {
         Collector collector = new Collector(table, RowKeys.spellings(key), maxBytes);

@@ -3,15 +3,15 @@ package io.shareddb.engine.mysql.history;
 import io.shareddb.protocol.binlog.row.RowsEvent.Kind;
 
 /**
- * What a transaction did to one table.
+ * The numbers of rows that a transaction changed in one table.
  *
- * @param name {@code database.table}
- * @param inserted rows
- * @param updated rows
- * @param deleted rows
+ * @param name the table, as {@code database.table}
+ * @param inserted the number of inserted rows
+ * @param updated the number of updated rows
+ * @param deleted the number of deleted rows
  */
 public record TableCounts(String name, long inserted, long updated, long deleted) {
-    /** One row of {@code name}. */
+    /** Returns the counts for a single changed row of the table {@code name}. */
     public static TableCounts one(String name, Kind kind) {
         return of(name, kind, 1);
     }
@@ -21,12 +21,12 @@ public record TableCounts(String name, long inserted, long updated, long deleted
                 name, kind == Kind.INSERT ? rows : 0, kind == Kind.UPDATE ? rows : 0, kind == Kind.DELETE ? rows : 0);
     }
 
-    /** With those of {@code other}, of the same table. */
+    /** Returns the sum of these counts and {@code other}, which must refer to the same table. */
     public TableCounts plus(TableCounts other) {
         return new TableCounts(name, inserted + other.inserted, updated + other.updated, deleted + other.deleted);
     }
 
-    /** Rows of any kind. */
+    /** Returns the total number of changed rows. */
     public long rows() {
         return inserted + updated + deleted;
     }

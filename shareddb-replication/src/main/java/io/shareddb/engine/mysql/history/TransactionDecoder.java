@@ -21,34 +21,36 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the events of transactions. Stateless; reads files. */
+/** Decodes the binlog events of transactions. Stateless; performs blocking file I/O. */
 public final class TransactionDecoder {
     private static final int LONGEST_STATEMENT = 10_000;
 
     private static final int OBJECT_BYTES = 32;
     private static final Set<String> FRAME = Set.of("BEGIN", "COMMIT");
 
-    /** MariaDB logs passwords as they were typed. Everything behind the word that announces one is left out. */
+    /**
+     * Matches a keyword that introduces a password, and all text after it. MariaDB logs passwords as they were typed.
+     */
     private static final Pattern CREDENTIALS =
             Pattern.compile("(?is)(IDENTIFIED\\b(?!`)|\\bSET\\s+PASSWORD\\b|(?:PASSWORD|CONNECTION)(?=\\s*[=('\"])).*");
 
     private TransactionDecoder() {}
 
     /**
-     * In short.
+     * Returns an overview of the transaction.
      *
-     * @param maxBytes how much of it is looked at
+     * @param maxBytes the approximate maximum number of event bytes to read
      */
     public static TransactionOverview overview(TransactionRecord transaction, long maxBytes) {
         return new TransactionScan(transaction).read(maxBytes);
     }
 
     /**
-     * Its rows in order.
+     * Returns the row changes of the transaction in order.
      *
-     * @param skip how many are passed over
-     * @param limit how many are returned at most
-     * @param maxBytes of the heap that they may take, roughly; fewer rows are returned instead
+     * @param skip the number of changes to skip
+     * @param limit the maximum number of changes to return
+     * @param maxBytes the approximate heap limit for the result; fewer changes are returned if it is reached
      */
     public static List<RowChange> changes(TransactionRecord transaction, long skip, int limit, long maxBytes) {
         List<RowChange> changes = new ArrayList<>();
@@ -84,32 +86,33 @@ public final class TransactionDecoder {
         return bytes;
     }
 
-    /** Hears what a transaction did. */
+    /** Receives the row changes and statements of a transaction. */
     public interface Listener {
         void row(TableMapEvent table, RowsEvent.Change change);
 
-        /** How the rows of {@code logged} are decoded. */
+        /** Returns the table definition with which the rows of {@code logged} are decoded. */
         default TableMapEvent decodeAs(TableMapEvent logged) {
             return logged;
         }
 
-        /** The following rows were written with or without {@code foreign_key_checks}. */
+        /** Reports whether the following rows were written with {@code foreign_key_checks} enabled. */
         default void foreignKeyChecks(boolean on) {}
 
-        /** A statement that was logged as text. */
+        /** Receives a statement that was logged as text. */
         default void statement(LoggedStatement statement) {}
 
-        /** Whether the rest does not matter; asked after each event. */
+        /** Returns whether decoding can stop. Called after each event. */
         default boolean enough() {
             return false;
         }
     }
 
     /**
-     * Reads {@code transaction} until it ends or {@code listener} has enough.
+     * Decodes {@code transaction} until its end, until about {@code maxBytes} are read, or until {@code listener} is
+     * done.
      *
-     * @return whether it was read to its end; it is not if it has a row of more than 4 MB
-     * @throws MalformedPacketException if its events are of a form that this version does not know
+     * @return whether the whole transaction was read; false if it contains a row of more than 4 MB
+     * @throws MalformedPacketException if an event has a format that this version does not support
      */
     public static boolean read(TransactionRecord transaction, long maxBytes, Listener listener) {
         EventCursor events = new EventCursor(transaction);
@@ -140,7 +143,7 @@ public final class TransactionDecoder {
         return events.isLast();
     }
 
-    /** {@code sql} up to the first word that announces a password. */
+    /** Returns {@code sql} truncated after the first keyword that introduces a password. */
     public static String withoutCredentials(String sql) {
         return CREDENTIALS.matcher(sql).replaceFirst("$1 …");
     }

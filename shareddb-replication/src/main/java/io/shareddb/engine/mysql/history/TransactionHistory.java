@@ -15,13 +15,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for transactions in the archive: by its index as far as there is one, else by reading. Thread-safe; blocks.
+ * Searches the transaction history. Searches use the index where it exists and scan the log elsewhere. Thread-safe;
+ * methods perform blocking file I/O.
  */
 public final class TransactionHistory {
     private static final int STEP_GROWTH = 8;
     private static final int LARGEST_STEP = 1024;
 
-    /** Transactions that are read for a chart; of more, some of each part stand for the others. */
+    /**
+     * The maximum number of transactions that are read for a chart. If there are more, each bucket is estimated from a
+     * sample.
+     */
     private static final int MOST_FOR_CHART = 20_000;
 
     private final LogArchive archive;
@@ -29,36 +33,50 @@ public final class TransactionHistory {
 
     private final @Nullable HistoryIndex index;
 
-    /** Narrows a search to some transactions. */
+    /** Restricts a search to a subset of the transactions. */
     @FunctionalInterface
     public interface Selection {
-        /** {@code seq} if it is selected, else an older transaction to ask about next, or 0. */
+        /**
+         * Returns {@code seq} if it is selected. Otherwise returns the next older sequence number to check, or 0 if
+         * there is none.
+         */
         long atOrBefore(long seq);
     }
 
-    /** @param patience how long one question may take */
+    /**
+     * Creates a history without an index.
+     *
+     * @param patience the time limit for one query
+     */
     public TransactionHistory(LogArchive archive, Duration patience) {
         this(archive, null, patience);
     }
 
-    /** The same with an index. */
+    /**
+     * Creates a history that uses {@code index}, if it is not null.
+     *
+     * @param patience the time limit for one query
+     */
     public TransactionHistory(LogArchive archive, @Nullable HistoryIndex index, Duration patience) {
         this.index = index;
         this.archive = archive;
         this.patience = patience;
     }
 
-    /** The oldest transaction that is still there; one more than the newest if there is none. */
+    /**
+     * Returns the sequence number of the oldest retained transaction, or {@link #last} plus one if the history is
+     * empty.
+     */
     public long first() {
         return archive.firstSeq();
     }
 
-    /** The newest transaction; 0 if there is none. */
+    /** Returns the sequence number of the newest transaction, or 0 if there is none. */
     public long last() {
         return archive.committed().seq();
     }
 
-    /** The transaction {@code seq}; empty if the history does not have it, or not any more. */
+    /** Returns the transaction with the given sequence number, or empty if the history does not contain it. */
     public Optional<TransactionRecord> find(long seq) throws InterruptedException {
         if (seq < first() || seq > last()) {
             return Optional.empty();
@@ -68,24 +86,30 @@ public final class TransactionHistory {
         }
     }
 
-    /** The format description of the binlog that {@code transaction} comes from: a whole event. */
+    /** Returns the complete format description event of the binlog from which {@code transaction} was captured. */
     public ByteBuffer formatOf(TransactionRecord transaction) {
         return archive.formatOf(transaction.epoch());
     }
 
     /**
-     * The newest transactions that match.
+     * Returns the newest transactions that match the filter.
      *
-     * @param before only older ones than this
-     * @param fromMillis not older than this, since 1970
-     * @param limit how many at most
+     * @param before the exclusive upper bound on sequence numbers
+     * @param fromMillis the earliest commit time, in milliseconds since 1970
+     * @param limit the maximum number of transactions to return
      */
     public HistoryPage newest(HistoryFilter filter, long before, long fromMillis, int limit)
             throws InterruptedException {
         return newest(filter, seq -> seq, before, fromMillis, limit);
     }
 
-    /** The same among {@code selection}. */
+    /**
+     * Returns the newest transactions in {@code selection} that match the filter.
+     *
+     * @param before the exclusive upper bound on sequence numbers
+     * @param fromMillis the earliest commit time, in milliseconds since 1970
+     * @param limit the maximum number of transactions to return
+     */
     public HistoryPage newest(HistoryFilter filter, Selection selection, long before, long fromMillis, int limit)
             throws InterruptedException {
         long deadline = System.nanoTime() + patience.toNanos();
@@ -95,7 +119,8 @@ public final class TransactionHistory {
         long end = Math.min(before, last() + 1);
         long read = 0;
         try (HistoryReader reader = new HistoryReader(archive, index)) {
-            // The log is read forwards only, so the search goes back in steps. The first step always finishes.
+            // The log can only be read forward, so the search moves backward in batches. The first batch ignores the
+            // deadline.
             for (int step = 1;
                     end > oldest && found.size() < limit;
                     step = Math.min(LARGEST_STEP, step * STEP_GROWTH)) {
@@ -137,18 +162,19 @@ public final class TransactionHistory {
     }
 
     /**
-     * How far a search for a marker has come.
+     * The result of a search for a commit marker.
      *
-     * @param seq the transaction that has it, if it was found; else the first one that was not looked at
+     * @param seq the transaction that contains the marker if it was found, otherwise the first transaction that was not
+     *     examined
      */
     public record MarkerSearch(boolean found, long seq) {}
 
     /**
-     * Looks for the transaction that was committed with {@code marker}, until the time is up.
+     * Searches for the transaction that was committed with {@code marker}, until the timeout expires.
      *
-     * @param from the first transaction to look at
-     * @param to the last one, which is committed
-     * @throws IllegalStateException if the log has dropped one of them
+     * @param from the first sequence number to examine
+     * @param to the last sequence number to examine, which must be committed
+     * @throws IllegalStateException if the log no longer contains one of these transactions
      */
     public MarkerSearch findMarker(CommitMarker marker, long from, long to) throws InterruptedException {
         long deadline = System.nanoTime() + patience.toNanos();
@@ -170,7 +196,10 @@ public final class TransactionHistory {
         return new MarkerSearch(false, Math.min(seq, to + 1));
     }
 
-    /** The first transaction that is not older than {@code millis} since 1970; one more than the newest if none is. */
+    /**
+     * Returns the sequence number of the first transaction that was committed at or after {@code millis} (since 1970),
+     * or {@link #last} plus one if there is none.
+     */
     public long firstSince(long millis) throws InterruptedException {
         try (HistoryReader reader = new HistoryReader(archive, index)) {
             return firstSince(reader, first(), millis);
@@ -187,10 +216,10 @@ public final class TransactionHistory {
     }
 
     /**
-     * What happened over time, in equal parts. Where there was much, it is estimated from some transactions of each
-     * part.
+     * Returns the activity in a time range, divided into buckets of equal duration. If the range has many transactions,
+     * each bucket is estimated from a sample.
      *
-     * @param table {@code database.table}; empty: all
+     * @param table the table as {@code database.table}, or empty for all tables
      */
     public List<HistoryBucket> chart(long fromMillis, long toMillis, int parts, Optional<String> table)
             throws InterruptedException {
@@ -241,7 +270,10 @@ public final class TransactionHistory {
                 Math.round(sums[3] * scale));
     }
 
-    /** The transactions that the index does not rule out for some terms. One thread; reads files. */
+    /**
+     * The transactions that may contain one of the given terms, according to the index. Not thread-safe; performs
+     * blocking file I/O.
+     */
     private static final class Candidates {
         private final @Nullable HistoryIndex index;
         private final List<Long> terms;
@@ -253,13 +285,13 @@ public final class TransactionHistory {
             this.terms = terms;
         }
 
-        /** {@code seq} if it is a candidate, else an older transaction to ask about next. */
+        /** Returns {@code seq} if it is a candidate, otherwise the next older sequence number to check. */
         long atOrBefore(long seq) {
             IndexBlock block = load(seq);
             return block == null ? seq : block.first() + found.previousSetBit((int) (seq - block.first()));
         }
 
-        /** {@code seq} if it is a candidate, else a newer transaction to ask about next. */
+        /** Returns {@code seq} if it is a candidate, otherwise the next newer sequence number to check. */
         long atOrAfter(long seq) {
             IndexBlock block = load(seq);
             if (block == null) {

@@ -3,15 +3,15 @@ package io.shareddb.engine.mysql.history;
 import java.util.List;
 
 /**
- * What a transaction did, in short.
+ * A summary of the changes that a transaction made.
  *
- * @param seq its sequence number
- * @param timestampMillis when the leader committed it, since 1970
- * @param gtid of the engine that executed it
- * @param bytes of its events
- * @param tables with rows that it changed, in the order of their first change
- * @param statements that it carries as text, such as changes of definitions; shortened
- * @param complete whether all of it was looked at; else the counts are of its beginning
+ * @param seq the sequence number
+ * @param timestampMillis the commit time on the leader, in milliseconds since 1970
+ * @param gtid the GTID assigned by the engine that executed the transaction
+ * @param bytes the total size of the binlog events
+ * @param tables the tables with changed rows, in the order of their first change
+ * @param statements the statements that are logged as text, such as DDL; may be truncated
+ * @param complete whether the whole transaction was read; if false, the counts cover only its beginning
  */
 public record TransactionOverview(
         long seq,
@@ -22,9 +22,9 @@ public record TransactionOverview(
         List<LoggedStatement> statements,
         boolean complete) {
     /**
-     * A statement that the log holds as text.
+     * A statement that is logged as text.
      *
-     * @param database current when it ran; empty for none
+     * @param database the default database of the statement, or empty if there was none
      */
     public record LoggedStatement(String database, String text) {}
 

@@ -23,8 +23,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass over a transaction that decodes no more than keys. Rows that are too large, or of an unknown form, are
- * passed over. One thread; reads files.
+ * A single pass over a transaction that decodes at most the primary keys of its rows. Rows that are too large or have
+ * an unknown format are skipped. Not thread-safe; performs blocking file I/O.
  */
 final class TransactionScan {
     private static final int MOST_STATEMENTS = 20;
@@ -36,15 +36,18 @@ final class TransactionScan {
     private Optional<CommitMarker> marker = Optional.empty();
     private boolean passedOver;
 
-    /** Hears the keys of changed rows. */
+    /** Receives the primary keys of changed rows. */
     interface Keys {
-        /** Whether those of {@code table} are wanted. Asked for each event. */
+        /** Returns whether the keys of {@code table} should be decoded. Called for each rows event. */
         boolean wanted(String table);
 
-        /** A row had or has this key. {@code event} holds the row, and stays the caller's. */
+        /**
+         * Receives a key that a row had before or after a change. {@code event} contains the row, and the caller keeps
+         * ownership of it.
+         */
         default void key(String key, TableMapEvent table, ByteBuf event) {}
 
-        /** Whether the rest does not matter. */
+        /** Returns whether the scan can stop. */
         default boolean enough() {
             return false;
         }
@@ -54,7 +57,7 @@ final class TransactionScan {
         this.transaction = transaction;
     }
 
-    /** Reads about {@code maxBytes} at most. */
+    /** Scans at most about {@code maxBytes} of the transaction and returns its overview. */
     TransactionOverview read(long maxBytes) {
         return read(maxBytes, table -> false);
     }
@@ -98,13 +101,15 @@ final class TransactionScan {
         }
     }
 
-    /** The rows may be of any table that was named. */
+    /** Records that an event was skipped. Its rows may belong to any table that was mapped so far. */
     private void passOver() {
         passedOver = true;
         tables.values().forEach(table -> counts.putIfAbsent(table.name(), new TableCounts(table.name(), 0, 0, 0)));
     }
 
-    /** The marker that it was committed with, once it is read to its end. */
+    /**
+     * Returns the commit marker of the transaction. The result is valid only after the whole transaction has been read.
+     */
     Optional<CommitMarker> marker() {
         return marker;
     }
@@ -112,7 +117,7 @@ final class TransactionScan {
     private void statement(ByteBuf event) {
         String text = QueryEvent.read(event, Checksum.CRC32).text().toString(StandardCharsets.ISO_8859_1);
         if (!text.equals("COMMIT")) {
-            marker = CommitMarker.in(text); // one that a ROLLBACK follows does not count
+            marker = CommitMarker.in(text); // A marker that is followed by ROLLBACK does not count.
         }
         if (statements.size() < MOST_STATEMENTS) {
             TransactionDecoder.statement(event, statements::add);
@@ -137,7 +142,7 @@ final class TransactionScan {
         counts.merge(name, TableCounts.of(name, kind, rows), TableCounts::plus);
     }
 
-    /** One key, or two if an update has changed it. */
+    /** Returns the primary key of the row, or the old and the new key if an update changed it. */
     static List<String> keysOf(TableMapEvent table, RowsEvent.Change change) {
         List<@Nullable Object> before = change.before();
         List<@Nullable Object> after = change.after();

@@ -17,29 +17,35 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Says what a transaction is, for people who look for one that causes trouble: kinds of statements and tables, no data.
+ * Describes a transaction for troubleshooting. The description names statement types and tables, but contains no data.
  * Stateless.
  */
 public final class TransactionSummary {
     private static final int MAX_PARTS = 5;
 
-    /** Before the name of the database in a table map: the table's number and flags. */
+    /** The size of the table ID and the flags, which precede the database name in a table map event. */
     private static final int TABLE_ID_BYTES = 8;
 
-    /** Such as {@code ALTER TABLE}; also behind a comment. */
+    /** Matches the leading keywords of a statement, such as {@code ALTER TABLE}, after any comments. */
     private static final Pattern FIRST_WORDS =
             Pattern.compile("(?:\\s|/\\*.*?\\*/)*([A-Za-z]+(?:\\s+[A-Za-z]+)?)", Pattern.DOTALL);
 
     private TransactionSummary() {}
 
-    /** For example {@code seq=77 gtid=0-108-77 bytes=512: UPDATE shop.orders, INSERT shop.log}; reads files. */
+    /**
+     * Returns a description such as {@code seq=77 gtid=0-108-77 bytes=512: UPDATE shop.orders, INSERT shop.log}.
+     * Performs blocking file I/O.
+     */
     public static String of(TransactionRecord transaction) {
         String content = contentOf(transaction);
         return "seq=" + transaction.seq() + " gtid=" + transaction.gtid().text() + " bytes=" + transaction.eventBytes()
                 + (content.isEmpty() ? "" : ": " + content);
     }
 
-    /** For example {@code UPDATE shop.orders, INSERT shop.log}; reads files. */
+    /**
+     * Returns a description of the changes only, such as {@code UPDATE shop.orders, INSERT shop.log}. Performs blocking
+     * file I/O.
+     */
     public static String contentOf(TransactionRecord transaction) {
         Set<String> parts = new LinkedHashSet<>();
         Iterator<ByteBuffer> pieces = transaction.events();
@@ -53,7 +59,7 @@ public final class TransactionSummary {
         return String.join(", ", parts);
     }
 
-    /** Reads the events that are whole. */
+    /** Reads the complete events in the buffer and ignores a trailing partial event. */
     private static void read(ByteBuf events, Set<String> parts) {
         String table = "";
         while (events.readableBytes() >= EventHeader.BYTES && parts.size() < MAX_PARTS) {
@@ -81,7 +87,7 @@ public final class TransactionSummary {
         return database + "." + name(body);
     }
 
-    /** A length, the name, and a zero. */
+    /** Reads a name, which is encoded as a length byte, the characters and a zero byte. */
     private static String name(ByteBuf body) {
         String name = body.readSlice(body.readUnsignedByte()).toString(StandardCharsets.UTF_8);
         body.skipBytes(1);

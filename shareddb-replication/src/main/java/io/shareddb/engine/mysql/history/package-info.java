@@ -1,4 +1,7 @@
-/** What transactions of the history did, for people: tables, statements, rows before and after. Reads the archive only. */
+/**
+ * Describes the transactions of the history in readable form: tables, statements, and rows before and after a change.
+ * This package reads only from the archive.
+ */
 @NullMarked
 package io.shareddb.engine.mysql.history;
 

@@ -14,16 +14,19 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 
-/** The {@code --init-file} of a start: the accounts of operator and clients. Nothing of it enters the binlog. */
+/**
+ * Builds the {@code --init-file} that creates the accounts of the operator and the clients when the engine starts. None
+ * of its statements are written to the binlog.
+ */
 final class Accounts {
-    /** From where the operator logs in, as the engine sees it. */
+    /** The hosts from which the operator logs in, as seen by the engine. */
     static final List<String> OPERATOR_HOSTS = List.of("127.0.0.1", "localhost");
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private Accounts() {}
 
-    /** The operator's account with a password that lasts until the next start. */
+    /** Returns credentials for the operator with a random password, which is valid until the next start. */
     static Credentials newOperator() {
         byte[] secret = new byte[24];
         RANDOM.nextBytes(secret);
@@ -32,10 +35,10 @@ final class Accounts {
     }
 
     /**
-     * Each statement is one line, as the engine wants it. All nodes' fresh engines get the same accounts but for the
-     * operator's.
+     * Returns the init file for MariaDB, with one statement per line as the engine requires. Newly initialized engines
+     * get identical accounts on all nodes, except for the operator's.
      *
-     * @param first also make the clients' account
+     * @param first whether to create the client account as well
      */
     static String mariaDb(Credentials operator, Credentials clients, boolean first) {
         StringBuilder sql = new StringBuilder("SET NAMES utf8mb4;\nSET sql_log_bin=0;\n");
@@ -44,7 +47,7 @@ final class Accounts {
         }
         if (first) {
             makeMariaDb(sql, clients, "%");
-            // GRANT PROXY is refused here, since nobody executes this file
+            // GRANT PROXY is rejected here, because the init file does not run as any user.
             sql.append("REPLACE INTO mysql.proxies_priv (Host, User, Proxied_host, Proxied_user, With_grant, Grantor)"
                             + " VALUES ('%', ")
                     .append(quote(clients.user()))
@@ -62,9 +65,11 @@ final class Accounts {
     }
 
     /**
-     * As {@link #mariaDb}. MySQL heeds {@code super_read_only} in its init file as well, so that is the last thing.
+     * Returns the init file for MySQL; see {@link #mariaDb}. MySQL also enforces {@code super_read_only} in the init
+     * file, so the last statement enables it.
      *
-     * <p>The operator's account is altered, not made anew, so that it keeps its grants; what it may do never changes.
+     * <p>The operator's account is altered instead of recreated, so that it keeps its grants. Its privileges never
+     * change.
      */
     static String mySql(Credentials operator, Credentials clients, boolean first) {
         StringBuilder sql = new StringBuilder("SET NAMES utf8mb4;\nSET sql_log_bin=0;\n");
@@ -72,7 +77,7 @@ final class Accounts {
             makeMySql(sql, operator, host);
         }
         if (first) {
-            sql.append("DROP USER IF EXISTS 'root'@'localhost';\n"); // came with the data, and has no password
+            sql.append("DROP USER IF EXISTS 'root'@'localhost';\n"); // created at initialization, without a password
             makeMySql(sql, clients, "%");
         }
         return sql.append("SET GLOBAL super_read_only=1;\n").toString();
@@ -84,17 +89,20 @@ final class Accounts {
         sql.append("CREATE USER IF NOT EXISTS ").append(name).append(password);
         sql.append("ALTER USER ").append(name).append(password);
         sql.append("GRANT ALL PRIVILEGES ON *.* TO ").append(name).append(" WITH GRANT OPTION;\n");
-        sql.append("GRANT PROXY ON ''@'' TO ").append(name).append(" WITH GRANT OPTION;\n"); // not one of ALL
+        // ALL does not include PROXY
+        sql.append("GRANT PROXY ON ''@'' TO ").append(name).append(" WITH GRANT OPTION;\n");
     }
 
-    /** Readable by nobody else from its first byte on. */
+    /** Writes a file that only its owner can read, from the moment it is created. */
     static void writePrivately(Path file, String text) throws IOException {
         Files.deleteIfExists(file);
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, text, StandardCharsets.UTF_8);
     }
 
-    /** What {@code mysql_native_password} stores: {@code *} and SHA1(SHA1(password)) in hexadecimal. */
+    /**
+     * Returns the hash that {@code mysql_native_password} stores: {@code *} and SHA1(SHA1(password)) in hexadecimal.
+     */
     private static String hash(String password) {
         try {
             MessageDigest sha1 = MessageDigest.getInstance("SHA-1");

@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * An engine's data. It is made by copying a template, which is made once per engine version in the cache: both appear
- * whole or not at all. One thread at a time.
+ * The data directory of an engine. It is copied from a template, which is created in the cache once per engine version.
+ * Both directories are created atomically. Not thread-safe.
  */
 final class DataDirectory {
-    /** There once the first start has made the accounts. */
+    /** The marker file that exists once the first start has created the accounts. */
     private static final String READY = "shareddb-accounts-made";
 
     private final Path path;
@@ -37,7 +37,11 @@ final class DataDirectory {
         return path;
     }
 
-    /** Makes it unless it is there, and checks it if it is. @return true if it was made anew */
+    /**
+     * Creates the directory if it is missing or empty, and validates it otherwise.
+     *
+     * @return true if the directory was created
+     */
     boolean ensure() throws IOException {
         if (Files.isDirectory(path) && isEmpty()) {
             Files.delete(path);
@@ -60,10 +64,10 @@ final class DataDirectory {
         return Files.exists(path.resolve(READY));
     }
 
-    /** Returns a watch that notices when the present files are deleted or replaced. The accounts must exist. */
+    /** Returns a watch that detects when the current files are deleted or replaced. The accounts must exist. */
     FileIdentity identity() {
         FileIdentity identity = new FileIdentity(path.resolve(READY));
-        identity.isLost(); // the first call remembers the file
+        identity.isLost(); // the first call records the file's identity
         return identity;
     }
 
@@ -71,7 +75,7 @@ final class DataDirectory {
         DurableFiles.write(path.resolve(READY), "");
     }
 
-    /** Makes {@code other}, with the same accounts in it, the data; whole or not at all. */
+    /** Atomically replaces the data with the directory {@code other}, which must contain the same accounts. */
     void replaceBy(Path other) throws IOException {
         DurableFiles.write(other.resolve(READY), "");
         Folders.replace(path, other);
@@ -127,7 +131,7 @@ final class DataDirectory {
         }
     }
 
-    /** Makes {@code folder} for the engine's files, readable by its owner only. */
+    /** Creates {@code folder} for the engine's files, without access for users outside the owner's group. */
     static void makeFolder(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
             Files.createDirectories(

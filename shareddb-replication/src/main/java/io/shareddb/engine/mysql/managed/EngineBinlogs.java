@@ -7,14 +7,19 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The binlog files of a leader's engine: what they hold is in the replicated log soon after. Stateless. */
+/**
+ * Purges the binlog files of a leader's engine. Their content reaches the replicated log soon after it is written.
+ * Stateless.
+ */
 public final class EngineBinlogs {
-    /** The one that is written, and the one before it, whose end the capture may still be at. */
+    /** The current file, and the previous one, whose end the capture may still be reading. */
     private static final int NEEDED = 2;
 
     private EngineBinlogs() {}
 
-    /** Deletes all but the newest files; the engine keeps those that are being read or that it needs after a crash. */
+    /**
+     * Deletes all but the newest files. The engine keeps files that are being read or that it needs for crash recovery.
+     */
     public static void trim(EngineAccess access) {
         try (AdminSession session = AdminSession.open(access.administration())) {
             List<Map<String, @Nullable String>> files = session.rows("SHOW BINARY LOGS");

@@ -28,14 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies of a managed engine's files. A copy that is given is first made beside the data, in {@code outgoing/}: the
- * engine need not hold still while it is sent. A copy that is received is first made in {@code incoming/}: the data
- * stay as they are until it is whole.
+ * Sends and receives file snapshots of a managed engine. An outgoing snapshot is first staged in {@code outgoing/} next
+ * to the data, so the engine is not blocked during the transfer. An incoming snapshot is first written to
+ * {@code incoming/}, so the data stays unchanged until the snapshot is complete.
  */
 final class EngineCopies implements FileCopies {
     private static final Logger log = LoggerFactory.getLogger(EngineCopies.class);
 
-    /** What must stay free: more than a node wants before it warns of its disk. */
+    /** The disk space that must remain free. It exceeds the threshold of a node's low disk space warning. */
     private static final long MARGIN_BYTES = 2_200_000_000L;
 
     private static final long TELL_NANOS = 2_000_000_000L;
@@ -51,12 +51,12 @@ final class EngineCopies implements FileCopies {
     private final ReentrantLock receiving = new ReentrantLock();
 
     /**
-     * Touches nothing yet.
+     * Creates an instance without accessing any files.
      *
-     * @param directory the engine's, in which {@code data} lies
-     * @param version of the engine, as its program tells it
-     * @param access of the engine that runs
-     * @param install makes a folder the engine's data
+     * @param directory the engine's directory, which contains {@code data}
+     * @param version the engine version, as reported by its executable
+     * @param access supplies access to the running engine
+     * @param install replaces the engine's data with the given directory
      */
     EngineCopies(
             Path directory,
@@ -74,7 +74,7 @@ final class EngineCopies implements FileCopies {
         this.install = install;
     }
 
-    /** Deletes what an earlier operator left unfinished. */
+    /** Deletes unfinished snapshots that an earlier operator left behind. */
     void clean() throws IOException {
         Folders.delete(outgoing);
         Folders.deleteBuilt(incoming);
@@ -176,7 +176,7 @@ final class EngineCopies implements FileCopies {
         }
     }
 
-    /** Tells the receiver that files are being gathered. */
+    /** Sends progress reports to the receiver while the files are being staged. */
     private static final class Waiting implements Consumer<SnapshotProgress> {
         private final FilesWriter writer;
         private final Consumer<SnapshotProgress> progress;

@@ -4,7 +4,7 @@ import io.shareddb.engine.EngineException;
 import io.shareddb.log.io.FailureText;
 import java.io.IOException;
 
-/** What fails with files, told as an engine's failure. */
+/** Converts failures of file operations to {@link EngineException}. */
 final class EngineFiles {
     private EngineFiles() {}
 
@@ -16,7 +16,7 @@ final class EngineFiles {
         void run() throws IOException;
     }
 
-    /** Runs {@code step}; a failure becomes an {@link EngineException} that begins with {@code tried}. */
+    /** Runs {@code step}. An I/O failure becomes an {@link EngineException} whose message starts with {@code tried}. */
     static void run(String tried, Step step) {
         checked(tried, () -> {
             step.run();
@@ -24,7 +24,7 @@ final class EngineFiles {
         });
     }
 
-    /** As {@link #run}, with a result. */
+    /** Returns the result of {@code action}, and converts failures like {@link #run}. */
     static <T> T checked(String tried, Action<T> action) {
         try {
             return action.run();

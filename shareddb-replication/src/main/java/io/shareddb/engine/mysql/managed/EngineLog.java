@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What an engine writes about itself. */
+/** Rotates and reads the error log of an engine. */
 final class EngineLog {
     private static final long MAX_BYTES = 8L << 20;
     private static final int TAIL_BYTES = 8 << 10;
@@ -18,14 +18,18 @@ final class EngineLog {
 
     private EngineLog() {}
 
-    /** Before a start: a log that has grown large becomes {@code .1}, the {@code .1} before it goes. */
+    /**
+     * Renames a log that has grown too large to {@code .1}, replacing the previous {@code .1}. Called before a start.
+     */
     static void rotate(Path file) throws IOException {
         if (Files.isRegularFile(file) && Files.size(file) > MAX_BYTES) {
             Files.move(file, file.resolveSibling(file.getFileName() + ".1"), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 
-    /** The last lines for an error message; errors only, where there are any. */
+    /**
+     * Returns the last lines for use in an error message. If the end of the log contains errors, returns only those.
+     */
     static String tail(Path file) {
         try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
             long from = Math.max(0, log.length() - TAIL_BYTES);

@@ -7,13 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The command line of a managed engine: what all kinds understand, then their own. What a role changes at run time
- * begins with the follower's value.
+ * Builds the command line of a managed engine: the common options first, then the product's own. Options that depend on
+ * the role start with the follower's value.
  */
 final class EngineOptions {
-    /**
-     * Connections beyond the clients': the operator's own, so that it gets in when clients have taken all of theirs.
-     */
+    /** Extra connections for the operator, so that it can connect when clients have used up their limit. */
     private static final int OPERATOR_CONNECTIONS = 32;
 
     /** The path of a Unix socket has at most 107 bytes. */
@@ -30,7 +28,8 @@ final class EngineOptions {
                 dataOption(data),
                 "--init-file=" + initFile,
                 "--pid-file=" + data.resolve("engine.pid"),
-                "--tmpdir=" + temporary(config.directory()), // a starting engine deletes temporary tables that it finds
+                // a starting engine deletes the temporary tables that it finds
+                "--tmpdir=" + temporary(config.directory()),
                 "--socket=" + socket(config.directory()),
                 "--bind-address=127.0.0.1",
                 "--port=" + config.port(),
@@ -38,7 +37,7 @@ final class EngineOptions {
                 "--max-connections=" + (config.maxConnections() + OPERATOR_CONNECTIONS),
                 "--max-allowed-packet=256M",
                 "--character-set-server=utf8mb4",
-                "--default-time-zone=+00:00", // the machine's own differs between nodes
+                "--default-time-zone=+00:00", // the system time zone differs between nodes
                 "--local-infile=1",
                 "--performance-schema=OFF",
                 "--innodb-buffer-pool-size=" + config.bufferPoolMegabytes() + "M",
@@ -47,10 +46,10 @@ final class EngineOptions {
                 "--binlog-row-image=FULL",
                 "--binlog-row-metadata=FULL",
                 "--binlog-checksum=CRC32",
-                "--binlog-row-event-max-size=65536", // to a semi-synchronous replica each event is sent by itself
+                "--binlog-row-event-max-size=65536", // each event is sent separately to a semi-synchronous replica
                 "--max-binlog-size="
                         + binlogMebibytes(config.directory().toFile().getTotalSpace()) + "M",
-                "--binlog-expire-logs-seconds=3600", // read once by the capture; the history is in the operator's log
+                "--binlog-expire-logs-seconds=3600", // the capture reads it once; the Raft log keeps the history
                 "--log-bin-trust-function-creators=1",
                 "--event-scheduler=OFF",
                 "--read-only=1",
@@ -73,28 +72,31 @@ final class EngineOptions {
         return diskBytes == 0 ? 256 : Math.max(16, Math.min(256, (diskBytes >> 20) / 64));
     }
 
-    /** How a process is recognised as the one that works on {@code data}. */
+    /** Returns the option that identifies the process that uses {@code data}. */
     static String dataOption(Path data) {
         return "--datadir=" + data;
     }
 
-    /** Of this engine alone: in a shared folder, engines take each other's temporary tables for left-overs. */
+    /**
+     * Returns the engine's private temporary directory. In a shared directory, engines would mistake each other's
+     * temporary tables for leftovers.
+     */
     static Path temporary(Path directory) {
         return directory.resolve("tmp");
     }
 
-    /** The engine runs as root only if it is told to. */
+    /** Adds {@code --user=root} if this process runs as root. The engine refuses to run as root without that option. */
     static void runAsOwner(List<String> command) {
         try {
             if (Integer.valueOf(0).equals(Files.getAttribute(Path.of("/proc/self"), "unix:uid"))) {
                 command.add("--user=root");
             }
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
-            return; // no Linux: the engine says itself what it needs
+            return; // not Linux: the engine itself reports a missing option
         }
     }
 
-    /** Where the engine listens for programs of its machine. */
+    /** Returns the path of the engine's Unix socket. */
     static Path socket(Path directory) {
         Path beside = directory.resolve("engine.sock");
         return beside.toString().length() <= MAX_SOCKET_PATH

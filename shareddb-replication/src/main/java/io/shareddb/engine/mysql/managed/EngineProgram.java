@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** What differs between kinds of engines that are run here. Stateless. */
+/** The product-specific steps of running a managed engine. Implementations are stateless. */
 interface EngineProgram {
     static EngineProgram of(EngineBinaries.Product product) {
         return switch (product) {
@@ -22,35 +22,38 @@ interface EngineProgram {
 
     MySqlFlavor family();
 
-    /** Options besides those of {@link EngineOptions}. */
+    /** Returns the options to add to those of {@link EngineOptions}. */
     List<String> options(EngineBinaries binaries);
 
     /**
-     * Fills {@code data}, which is empty, with the system tables: no account that can log in from elsewhere, no test
-     * database.
+     * Creates the system tables in the empty directory {@code data}, without a test database and without accounts that
+     * can log in remotely.
      */
     void create(EngineBinaries binaries, Path data, Path workFolder) throws IOException;
 
-    /** Whether this looks like data of this kind of engine. */
+    /** Returns whether {@code data} appears to be a data directory of this product. */
     boolean isData(Path data);
 
-    /** The version that wrote {@code data}, where it must be of the same series as the program's and tells it. */
+    /**
+     * Returns the version that wrote {@code data}. The result is empty if the version is not recorded, or if the
+     * product does not require data of its own series.
+     */
     Optional<EngineVersion> dataVersion(Path data) throws IOException;
 
     /**
-     * Statements of the {@code --init-file}, one per line; nothing of it enters the binlog.
+     * Returns the statements of the {@code --init-file}, one per line. None of them are written to the binlog.
      *
-     * @param first also make the clients' account
+     * @param first whether to create the client account as well
      */
     String accounts(Credentials operator, Credentials clients, boolean first);
 
-    /** Makes the operator's account again on a running engine that has lost it; nothing of it enters the binlog. */
+    /** Recreates the operator's account on a running engine that has lost it, without writing to the binlog. */
     void restoreOperator(AdminSession session, Credentials operator);
 
     /**
-     * Cuts what nobody acknowledged off the engine's data, before a start, where the engine does not do so itself.
+     * Truncates unacknowledged transactions before a start, unless the engine does so itself.
      *
-     * @param committed what is known of the committed history; more may be committed
+     * @param committed supplies the last position known to be committed; later transactions may be committed too
      */
     void cutTail(Path data, Supplier<EnginePosition> committed) throws IOException;
 }

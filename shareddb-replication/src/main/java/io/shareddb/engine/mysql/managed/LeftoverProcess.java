@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the engine that an operator left which was itself killed. It is recognised by its command line, which names the
- * data directory, so neither a stale pid file nor a number used again can hit somebody else.
+ * Kills an engine that was orphaned when its operator was killed. The process is identified by the data directory on
+ * its command line, so neither a stale pid file nor a reused pid can affect an unrelated process.
  */
 public final class LeftoverProcess {
     private static final Logger log = LoggerFactory.getLogger(LeftoverProcess.class);
@@ -27,7 +27,7 @@ public final class LeftoverProcess {
 
     private LeftoverProcess() {}
 
-    /** Kills every process that works on {@code data}, waits until they are gone, and returns their number. */
+    /** Kills every process that uses {@code data}, waits until they have exited, and returns their number. */
     public static int end(Path data) throws InterruptedException {
         int ended = 0;
         if (!Files.isDirectory(PROCESSES)) {
@@ -72,7 +72,7 @@ public final class LeftoverProcess {
             String option = new String(wanted, StandardCharsets.ISO_8859_1);
             return !arguments[0].equals("") && Arrays.asList(arguments).contains(option);
         } catch (IOException e) {
-            return false; // gone meanwhile, or of another user
+            return false; // the process has exited, or belongs to another user
         }
     }
 }

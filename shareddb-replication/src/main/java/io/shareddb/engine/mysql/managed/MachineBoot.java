@@ -7,18 +7,18 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Identifies the present boot of the machine. Stateless. */
+/** Identifies the current boot of the machine. Stateless. */
 public final class MachineBoot {
     private static final Logger log = LoggerFactory.getLogger(MachineBoot.class);
 
-    /** The kernel generates it at each boot; see {@code random(4)}. A container sees the id of its host. */
+    /** The kernel generates this id at each boot; see {@code random(4)}. A container sees the id of its host. */
     private static final String BOOT_ID = "/proc/sys/kernel/random/boot_id";
 
     private MachineBoot() {}
 
     /**
-     * Returns the id, or an empty text if there is none. The system property {@code shareddb.bootIdFile} may name its
-     * file.
+     * Returns the boot id, or an empty string if there is none. The system property {@code shareddb.bootIdFile}
+     * overrides the file that is read.
      */
     public static String id() {
         try {

@@ -38,29 +38,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A MariaDB or MySQL server as a child process, on 127.0.0.1, with its files in one folder:
+ * Runs a MariaDB or MySQL server as a child process that listens on 127.0.0.1. All its files are in one directory:
+ *
  * <pre>
- * data/         what the engine keeps
- * engine.log    what it says; engine.log.1 before that
- * engine.pid    its process, for people
- * engine.sock   its Unix socket
- * incoming/     a copy that is being received
- * outgoing/     a copy that is being given
- * tmp/          its temporary tables
- * engine.boot   the id of the boot in which it runs
- * engine.options  the options of its last successful start
- * engine.lock   held while an operator manages this folder
+ * data/           the data directory
+ * engine.log      the error log; engine.log.1 is the previous one
+ * engine.pid      the process id, for administrators
+ * engine.sock     the Unix socket
+ * incoming/       a snapshot that is being received
+ * outgoing/       a snapshot that is being sent
+ * tmp/            temporary tables
+ * engine.boot     the id of the boot in which the engine runs
+ * engine.options  the options of the last successful start
+ * engine.lock     locked while an operator manages this directory
  * </pre>
- * The process survives its operator's death; the next operator ends it before it starts its own. Thread-safe: starting,
- * stopping and wiping exclude each other; {@link #kill} does not wait for a start and so ends one that hangs, and
- * nobody who only asks waits for anything.
+ * The process survives a crash of its operator. The next operator kills it before starting a new one.
+ *
+ * <p>Thread-safe. Starting, stopping and wiping are mutually exclusive. {@link #kill} does not wait for a start, so it
+ * can abort one that hangs. Methods that only read state never block.
  */
 public final class ManagedEngine implements MySqlProcess {
     private static final Logger log = LoggerFactory.getLogger(ManagedEngine.class);
     private static final Duration KILL_LIMIT = Duration.ofSeconds(20);
     private static final int POLL_MILLIS = 10;
 
-    /** What an engine needs for its temporary files, and some more. */
+    /** The disk space that an engine needs for its temporary files, plus a margin. */
     private static final long ROOM_BYTES = 128_000_000;
 
     private final ManagedEngineConfig config;
@@ -81,7 +83,7 @@ public final class ManagedEngine implements MySqlProcess {
     private @Nullable OperatorGuard guard; // guarded by this
     private @Nullable FileChannel lock; // guarded by this
 
-    /** A process, and the data on which it started. */
+    /** A process and the data directory on which it started. */
     private record Started(Process process, FileIdentity data) {}
 
     public ManagedEngine(ManagedEngineConfig config) {
@@ -101,7 +103,7 @@ public final class ManagedEngine implements MySqlProcess {
                 this::replaceBy);
     }
 
-    /** All kinds of engines that can be run. */
+    /** Returns the flavors of all products that can run as a managed engine. */
     public static List<MySqlFlavor> families() {
         return Stream.of(EngineBinaries.Product.values())
                 .map(product -> EngineProgram.of(product).family())
@@ -166,7 +168,7 @@ public final class ManagedEngine implements MySqlProcess {
                 running.administration(),
                 Accounts.OPERATOR_HOSTS,
                 session -> program.restoreOperator(session, running.account()),
-                this::kill); // its next start makes the account
+                this::kill); // the next start recreates the account
     }
 
     private void launch(boolean makeAccounts) {
@@ -200,7 +202,10 @@ public final class ManagedEngine implements MySqlProcess {
         exited = process.onExit().thenApply(Process::exitValue);
     }
 
-    /** First a greeting, then a query: connecting to a server that is not there yet is cheap, logging in is not. */
+    /**
+     * Waits for a greeting first and then for a successful query. Connection attempts are cheap while the server is
+     * starting, but logins are not.
+     */
     private void awaitAnswer(long deadline) throws InterruptedException {
         while (!greets() || !acceptsLogin()) {
             Process started = process;
@@ -233,7 +238,10 @@ public final class ManagedEngine implements MySqlProcess {
         }
     }
 
-    /** A pool reports a timeout without an SQLSTATE, or with that of its last attempt. */
+    /**
+     * Returns whether the connection itself failed. A pool reports a timeout without an SQLSTATE, or with the SQLSTATE
+     * of its last attempt.
+     */
     private static boolean isConnectionFailure(SQLException failure) {
         return failure.getSQLState() == null || failure.getSQLState().startsWith("08");
     }
@@ -316,7 +324,7 @@ public final class ManagedEngine implements MySqlProcess {
         if (running == null) {
             return;
         }
-        if (running.isAlive()) { // a shutdown of the machine may have signalled it first
+        if (running.isAlive()) { // a system shutdown may have stopped it already
             running.destroy();
             if (!awaitEnd(running, grace)) {
                 log.warn(
@@ -457,7 +465,7 @@ public final class ManagedEngine implements MySqlProcess {
         try {
             return Files.getFileStore(config.directory()).getUsableSpace() >= ROOM_BYTES;
         } catch (IOException e) {
-            return false; // a disk that does not even tell that
+            return false; // the disk cannot even report its free space
         }
     }
 
@@ -477,7 +485,7 @@ public final class ManagedEngine implements MySqlProcess {
         }
     }
 
-    /** Kills the engine if it still runs; {@link #stop} it first. */
+    /** Kills the engine if it is still running. Call {@link #stop} first for a graceful shutdown. */
     @Override
     public synchronized void close() {
         kill();

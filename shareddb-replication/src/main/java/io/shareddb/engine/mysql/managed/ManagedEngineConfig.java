@@ -7,18 +7,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How an engine is run.
+ * The configuration of a managed engine.
  *
- * @param directory the node's own; gets {@code data/}, {@code engine.log}, {@code engine.pid}
- * @param cache shared by all nodes of the machine; holds a template of fresh data per engine version
- * @param binaries the program
- * @param port TCP port on 127.0.0.1
- * @param clients the account that clients use; made with all privileges at the first start of a data directory
- * @param connections how the operator connects
- * @param bufferPoolMegabytes InnoDB's cache, at least 5
- * @param maxConnections client connections at once; the operator's own come on top
- * @param startTimeout until it must answer, recovery after a crash included
- * @param options more options of the program; they come last and win
+ * @param directory the node's own directory for {@code data/}, {@code engine.log} and {@code engine.pid}
+ * @param cache the directory that all nodes of the machine share; holds one data directory template per engine version
+ * @param binaries the engine to run
+ * @param port the TCP port on 127.0.0.1
+ * @param clients the account that clients use; created with all privileges at the first start of a data directory
+ * @param connections creates the operator's connections
+ * @param bufferPoolMegabytes the size of the InnoDB buffer pool, at least 5
+ * @param maxConnections the maximum number of concurrent client connections, excluding the operator's; at least 10
+ * @param startTimeout the time within which the engine must accept queries, including crash recovery
+ * @param options additional command line options, which come last and take precedence
  */
 public record ManagedEngineConfig(
         Path directory,
@@ -46,7 +46,7 @@ public record ManagedEngineConfig(
         }
     }
 
-    /** 128 MB of buffer pool, 1000 connections, 60 s to start. */
+    /** Returns a configuration with a 128 MB buffer pool, 1000 connections and a start timeout of 60 seconds. */
     public static ManagedEngineConfig of(
             Path directory,
             Path cache,

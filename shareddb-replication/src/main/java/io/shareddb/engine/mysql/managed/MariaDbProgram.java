@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** How {@code mariadbd} is run. */
+/** Initializes and configures {@code mariadbd}. */
 final class MariaDbProgram implements EngineProgram {
     private static final List<String> VERSION_FILES = List.of("mariadb_upgrade_info", "mysql_upgrade_info");
 
@@ -29,22 +29,22 @@ final class MariaDbProgram implements EngineProgram {
         return List.of(
                 "--basedir=" + binaries.base(),
                 "--lc-messages-dir=" + binaries.share(),
-                "--proxy-protocol-networks=localhost", // on its socket the proxy says where clients are
-                "--skip-ssl", // a self-made key costs seconds of a start; the proxy ends TLS
+                "--proxy-protocol-networks=localhost", // the proxy sends client addresses over the Unix socket
+                "--skip-ssl", // generating a key delays the start by seconds; the proxy terminates TLS
                 "--slave-max-allowed-packet=1G",
                 "--binlog-format=ROW",
                 "--binlog-annotate-row-events=OFF",
                 "--binlog-file-cache-size=262144",
                 "--gtid-domain-id=0",
                 "--gtid-strict-mode=1",
-                // A restart after a crash cuts what nobody acknowledged, and takes it again from the log when it is
-                // there.
+                // Crash recovery truncates unacknowledged transactions. They are applied again if the Raft log contains
+                // them.
                 "--init-rpl-role=SLAVE",
                 "--replicate-same-server-id=1",
                 "--skip-log-slave-updates",
                 "--skip-slave-start",
-                // Not while it starts: recovery writes a change of definitions that it finishes to the binlog, where it
-                // would wait for ever.
+                // Semi-sync is off during startup. Crash recovery writes the DDL that it completes to the binlog, and
+                // would wait forever for an acknowledgement.
                 "--rpl-semi-sync-master-enabled=0",
                 "--rpl-semi-sync-master-wait-point=AFTER_SYNC",
                 "--rpl-semi-sync-master-wait-no-slave=1",
@@ -69,7 +69,10 @@ final class MariaDbProgram implements EngineProgram {
                 && !Files.exists(data.resolve("mysql.ibd"));
     }
 
-    /** Empty for a package that does not write it: the engine itself refuses what it cannot read. */
+    /**
+     * Returns the version in the upgrade info file, or empty if the package does not write one. The engine itself
+     * rejects data that it cannot read.
+     */
     @Override
     public Optional<EngineVersion> dataVersion(Path data) throws IOException {
         for (String name : VERSION_FILES) {
@@ -91,7 +94,7 @@ final class MariaDbProgram implements EngineProgram {
         new MariaDbExternalDialect().restoreOperator(session, operator, Accounts.OPERATOR_HOSTS);
     }
 
-    /** {@code --init-rpl-role=SLAVE} does it. */
+    /** Does nothing, because {@code --init-rpl-role=SLAVE} makes the engine truncate its binlog. */
     @Override
     public void cutTail(Path data, Supplier<EnginePosition> committed) {}
 }

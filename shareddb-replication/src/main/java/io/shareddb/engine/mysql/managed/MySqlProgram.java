@@ -22,12 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * How {@code mysqld} is run. What it would remember of {@code SET PERSIST} it does not read; so all is on its command
- * line.
+ * Initializes and configures {@code mysqld}. The engine does not load values saved by {@code SET PERSIST}, so all
+ * options are on its command line.
  */
 final class MySqlProgram implements EngineProgram {
     private static final int LIMIT_SECONDS = 120;
-    /** Holds the engine's {@code server_uuid}; made anew where there is none. */
+    /** The file with the engine's {@code server_uuid}. The engine generates a new one if the file is missing. */
     private static final String IDENTITY = "auto.cnf";
 
     @Override
@@ -38,10 +38,10 @@ final class MySqlProgram implements EngineProgram {
     @Override
     public List<String> options(EngineBinaries binaries) {
         return List.of(
-                "--tls-version=", // none: the proxy ends TLS
+                "--tls-version=", // no TLS: the proxy terminates it
                 "--auto-generate-certs=OFF",
                 "--mysqlx=OFF",
-                // With the foreign keys of the SQL layer (9.6 on), REPLACE cascades on a replica but not on its source.
+                // With SQL-layer foreign keys (9.6 and later), REPLACE cascades on a replica but not on its source.
                 "--loose-innodb-native-foreign-keys=ON",
                 "--secure-file-priv=", // as on MariaDB
                 "--replica-max-allowed-packet=1G",
@@ -53,9 +53,9 @@ final class MySqlProgram implements EngineProgram {
                 "--replica-preserve-commit-order=ON",
                 "--replica-transaction-retries=1000",
                 "--replica-net-timeout=10",
-                "--innodb-status-output-locks=ON", // only in the report that is asked for: who blocks whom
+                "--innodb-status-output-locks=ON", // shows lock waits, only in the status report on request
                 "--plugin-load-add=semisync_source.so",
-                "--plugin-load-add=mysql_clone.so", // without it, copies of files are not given
+                "--plugin-load-add=mysql_clone.so", // required for sending file snapshots
                 "--loose-rpl-semi-sync-source-wait-point=AFTER_SYNC",
                 "--loose-rpl-semi-sync-source-wait-no-replica=1",
                 "--loose-rpl-semi-sync-source-timeout=18446744073709551615");
@@ -100,7 +100,7 @@ final class MySqlProgram implements EngineProgram {
             throw new EngineException("cannot create the system tables: exit code " + process.exitValue() + "; "
                     + EngineLog.tail(logFile));
         }
-        Files.deleteIfExists(data.resolve(IDENTITY)); // each copy gets its own
+        Files.deleteIfExists(data.resolve(IDENTITY)); // each copy of the template gets its own UUID
         Files.delete(sql);
     }
 
@@ -109,7 +109,9 @@ final class MySqlProgram implements EngineProgram {
         return Files.isRegularFile(data.resolve("mysql.ibd")) && Files.isRegularFile(data.resolve("ibdata1"));
     }
 
-    /** A newer server brings older data up to date by itself, and an older one refuses newer data by itself. */
+    /**
+     * Returns empty, because a newer server upgrades older data automatically and an older server rejects newer data.
+     */
     @Override
     public Optional<EngineVersion> dataVersion(Path data) {
         return Optional.empty();
@@ -126,8 +128,8 @@ final class MySqlProgram implements EngineProgram {
     }
 
     /**
-     * When something was cut, the engine gets a new identity: its numbers begin anew, so the GTID of what was cut never
-     * names another transaction.
+     * Truncates the binlog, and resets the server UUID if anything was removed. Transaction numbers then start again
+     * under the new UUID, so the GTID of a truncated transaction is never reused.
      */
     @Override
     public void cutTail(Path data, Supplier<EnginePosition> committed) throws IOException {

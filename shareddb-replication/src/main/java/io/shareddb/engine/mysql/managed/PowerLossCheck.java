@@ -15,11 +15,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Finds the files of an engine that a loss of power may have damaged. InnoDB recovers its own files, but engines sync
- * neither {@code db.opt} nor tables without transactions. Not thread-safe.
+ * Detects engine files that a power loss may have damaged. InnoDB recovers its own files, but engines sync neither
+ * {@code db.opt} nor non-transactional tables. Not thread-safe.
  *
- * <p>A marker holds the id of the boot in which the engine runs, and a graceful stop deletes it. A marker of another
- * boot therefore means that the machine went down under the engine.
+ * <p>A marker file holds the id of the boot in which the engine runs, and a graceful stop deletes it. A marker from
+ * another boot therefore means that the machine went down while the engine was running.
  */
 final class PowerLossCheck {
     private static final Set<String> SYSTEM_DATABASES = Set.of("mysql", "sys", "performance_schema");
@@ -40,7 +40,10 @@ final class PowerLossCheck {
         this.boot = boot;
     }
 
-    /** Returns why the data cannot be trusted. The answer stays the same across starts until {@link #trust}. */
+    /**
+     * Returns the reason why the data cannot be trusted, if any. The result stays the same across starts until
+     * {@link #trust} is called.
+     */
     Optional<String> beforeStart() throws IOException {
         boolean powerLost = Files.exists(marker) && !Files.readString(marker).equals(boot);
         Optional<String> damage = powerLost ? findDamage() : Optional.empty();
@@ -51,8 +54,8 @@ final class PowerLossCheck {
     }
 
     /**
-     * Notes that the applier may execute DDL from now on. MariaDB commits DDL and the applier's position separately, so
-     * a loss of power may keep either one without the other until {@link #syncDefinitions}.
+     * Records that the applier may execute DDL from now on. MariaDB commits DDL and the applier's position separately,
+     * so until {@link #syncDefinitions} a power loss may preserve one without the other.
      */
     void beforeDefinition() throws IOException {
         if (Files.notExists(definitionMarker)) {
@@ -78,7 +81,7 @@ final class PowerLossCheck {
         }
         syncIfChanged(data.resolve("ib_logfile0"), Instant.MIN);
         Folders.force(data);
-        Files.deleteIfExists(definitionMarker); // a marker that comes back only causes a needless rebuild
+        Files.deleteIfExists(definitionMarker); // if this deletion is lost, the only cost is a needless reseed
     }
 
     private static void syncIfChanged(Path path, Instant since) throws IOException {
@@ -91,7 +94,7 @@ final class PowerLossCheck {
         }
     }
 
-    /** Notes that the present data, which the caller has synced, is valid in this boot. */
+    /** Records that the current data, which the caller has synced, is valid in this boot. */
     void trust() throws IOException {
         Files.deleteIfExists(definitionMarker);
         DurableFiles.write(marker, boot);

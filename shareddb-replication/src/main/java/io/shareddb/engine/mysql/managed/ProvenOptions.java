@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Records the configured options of the engine's last successful start. A start that fails with other options is
- * no evidence of broken data, and must not lead to a reseed, which deletes the data. One thread at a time.
+ * Records the configured options of the engine's last successful start. A start that fails with different options is no
+ * evidence of damaged data, and must not lead to a reseed, which deletes the data. Not thread-safe.
  */
 final class ProvenOptions {
     private final Path file;
@@ -20,7 +20,7 @@ final class ProvenOptions {
         this.current = (config.bufferPoolMegabytes() + "MiB " + String.join(" ", config.options())).strip();
     }
 
-    /** Notes that the engine has started with the current options. */
+    /** Records that the engine has started with the current options. */
     void record() throws IOException {
         if (!isRecorded()) {
             DurableFiles.write(file, current + "\n");

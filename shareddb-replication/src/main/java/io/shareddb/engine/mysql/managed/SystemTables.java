@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes a data directory with the system tables and nothing else: no account that can log in, no test database. Does
- * what {@code mariadb-install-db} does, without a shell and the tools it calls.
+ * Creates a data directory that contains only the system tables, without a test database or accounts that can log in.
+ * Replaces {@code mariadb-install-db}, which needs a shell and other tools.
  */
 final class SystemTables {
     private static final List<String> SCRIPTS = List.of(
@@ -27,7 +27,7 @@ final class SystemTables {
 
     private SystemTables() {}
 
-    /** Fills {@code data}, which exists and is empty. The file {@code bootstrap.log} stays beside. */
+    /** Initializes {@code data}, which must exist and be empty. Leaves {@code bootstrap.log} in {@code workFolder}. */
     static void create(EngineBinaries binaries, Path data, Path workFolder) throws IOException {
         Path sql = workFolder.resolve("bootstrap.sql");
         Path logFile = workFolder.resolve("bootstrap.log");
@@ -70,13 +70,16 @@ final class SystemTables {
         Files.delete(sql);
     }
 
-    /** The scripts are of several encodings in comments and help texts; bytes pass through. */
+    /**
+     * Concatenates the scripts. Their bytes are copied unchanged, because comments and help texts use several
+     * encodings.
+     */
     private static void writeSql(EngineBinaries binaries, Writer out) throws IOException {
         out.write("CREATE DATABASE IF NOT EXISTS mysql;\nUSE mysql;\nSET @auth_root_socket=NULL;\n");
         for (String name : SCRIPTS) {
             Path script = binaries.script(name).orElse(null);
             if (script == null) {
-                continue; // 10.x has fewer; a missing essential one makes the next fail
+                continue; // 10.x has fewer scripts; if an essential one is missing, the next one fails
             }
             for (String line : Files.readAllLines(script, StandardCharsets.ISO_8859_1)) {
                 if (!line.contains("@current_hostname")) {

@@ -14,17 +14,18 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Fills {@code mysql.time_zone*} from the time zones of this JDK, so that named zones work although neither the
- * engine's package nor a container image brings them. Zones with the same rules share one id.
+ * Fills {@code mysql.time_zone*} from the time zones of this JDK. Named zones then work even though neither the
+ * engine's package nor a container image includes them. Zones with the same rules share one id.
+ *
  * @see <a href="https://mariadb.com/kb/en/time-zones/">manual</a>
  */
 final class TimeZoneTables {
-    private static final int LAST_YEAR = 2037; // the engine takes at most 370 transitions of a zone; zic ends there too
+    private static final int LAST_YEAR = 2037; // as in zic; the engine allows 370 transitions per zone
     private static final int ROWS_PER_INSERT = 500;
 
     private TimeZoneTables() {}
 
-    /** Statements for {@code --bootstrap}: each ends with a semicolon and a line feed. */
+    /** Writes the statements for {@code --bootstrap}. Each statement ends with a semicolon and a line feed. */
     static void write(Appendable sql) throws IOException {
         Map<ZoneRules, Integer> ids = new LinkedHashMap<>();
         List<String> names = new ArrayList<>();
@@ -49,7 +50,11 @@ final class TimeZoneTables {
     }
 
     /**
-     * @param offset seconds east of Greenwich; {@code summer} only tells which type holds before the first transition
+     * A transition type.
+     *
+     * @param offset the seconds east of UTC
+     * @param summer whether daylight saving time applies; only determines the type that is used before the first
+     *     transition
      */
     private record Type(int offset, boolean summer) {}
 
@@ -64,7 +69,8 @@ final class TimeZoneTables {
             transitions.add("(" + id + "," + transition.toEpochSecond() + "," + (number == null ? next : number) + ")");
         }
         known.forEach((type, number) -> types.add("(" + id + "," + number + "," + type.offset() + ","
-                + (type.summer() ? 1 : 0) + ",'')")); // abbreviations are shown nowhere, and limited to 50 bytes a zone
+                // abbreviations are never displayed, and limited to 50 bytes per zone
+                + (type.summer() ? 1 : 0) + ",'')"));
     }
 
     private static List<ZoneOffsetTransition> transitions(ZoneRules rules) {
@@ -78,7 +84,7 @@ final class TimeZoneTables {
                 all.add(rule.createTransition(year));
             }
         }
-        all.removeIf(transition -> transition.toEpochSecond() <= 0); // before any TIMESTAMP
+        all.removeIf(transition -> transition.toEpochSecond() <= 0); // before the range of TIMESTAMP
         all.sort(Comparator.comparing(ZoneOffsetTransition::getInstant));
         return all;
     }

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 
 /** Parses the options that an administrator gives to a managed engine. Stateless. */
 public final class UserOptions {
-    /** One option. Quotes let a value contain spaces. */
+    /** Matches one option. A quoted value may contain spaces. */
     private static final Pattern OPTION =
             Pattern.compile("\\G\\s*--([A-Za-z][\\w-]*)(?:=(?:'([^']*)'|\"([^\"]*)\"|([^\\s'\"]\\S*|)))?(?:\\s+|$)");
 
@@ -43,7 +43,7 @@ public final class UserOptions {
         while (option.find()) {
             String name = option.group(1).toLowerCase(Locale.ROOT).replace('_', '-');
             String bare = MODIFIER.matcher(name).replaceFirst("");
-            // MariaDB accepts each unambiguous prefix of an option.
+            // MariaDB accepts any unambiguous prefix of an option.
             if (RESERVED_GROUPS.matcher(bare).matches()
                     || RESERVED.stream().anyMatch(reserved -> reserved.startsWith(bare))) {
                 throw new IllegalArgumentException("no --" + name + ", because Shared DB sets that option itself");

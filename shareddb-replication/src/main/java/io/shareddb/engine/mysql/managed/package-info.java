@@ -1,6 +1,6 @@
 /**
- * Engines that the operator starts itself: finding the program, making a data directory, running the process. Start at
- * {@link io.shareddb.engine.mysql.managed.ManagedEngine}.
+ * Runs the engines that the operator manages: finds the executable, creates the data directory and controls the
+ * process. Start at {@link io.shareddb.engine.mysql.managed.ManagedEngine}.
  */
 @NullMarked
 package io.shareddb.engine.mysql.managed;

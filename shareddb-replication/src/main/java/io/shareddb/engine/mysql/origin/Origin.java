@@ -3,12 +3,12 @@ package io.shareddb.engine.mysql.origin;
 import java.util.List;
 
 /**
- * Who made a transaction.
+ * The client that ran a transaction.
  *
- * @param account the name that the client logged in with
- * @param address of the client
- * @param program as the client names itself, unchecked; may be empty
- * @param statements the beginnings of its first statements; empty unless they are recorded
+ * @param account the user name that the client logged in with
+ * @param address the client's address
+ * @param program the program name that the client reported, unverified; may be empty
+ * @param statements prefixes of the first statements of the transaction; empty unless statements are recorded
  */
 public record Origin(String account, String address, String program, List<String> statements) {
     public Origin {

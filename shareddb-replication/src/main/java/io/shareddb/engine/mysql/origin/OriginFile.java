@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * A file of origins: frames that are appended and never synced. It ends at the first frame that is not intact.
- * Stateless.
+ * Reads and writes a file of origins. The file consists of frames, which are appended and never synced. Its content
+ * ends at the first damaged frame. Stateless.
  *
  * <pre>
  * frame:  int length | int CRC32C | groups
@@ -31,7 +31,7 @@ import java.util.zip.CRC32C;
  * </pre>
  */
 final class OriginFile {
-    /** How many sequence numbers a file covers. */
+    /** The number of sequence numbers that one file covers. */
     static final int SPAN = 1 << 14;
 
     private static final int HEAD_BYTES = 8;
@@ -40,15 +40,15 @@ final class OriginFile {
 
     private OriginFile() {}
 
-    /** The lowest sequence number of the file that has {@code seq}. */
+    /** Returns the lowest sequence number of the file that contains {@code seq}. */
     static long base(long seq) {
         return seq - seq % SPAN;
     }
 
     /**
-     * Writes {@code groups} behind the first {@code intactBytes}.
+     * Truncates the file to {@code intactBytes} and appends {@code groups}.
      *
-     * @return the new length
+     * @return the new length in bytes
      */
     static long append(Path file, long intactBytes, Map<Origin, List<Long>> groups) throws IOException {
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
@@ -87,9 +87,9 @@ final class OriginFile {
     }
 
     /**
-     * Tells {@code found} of each transaction with a {@code wanted} origin, in no order.
+     * Passes each transaction whose origin matches {@code wanted} to {@code found}, in no particular order.
      *
-     * @return how many bytes are intact
+     * @return the length of the intact part of the file, in bytes
      */
     static long read(Path file, long base, Predicate<Origin> wanted, BiConsumer<Long, Origin> found)
             throws IOException {

@@ -19,7 +19,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The origins of the commits that this node took. Thread-safe; all but {@link #record} blocks. */
+/**
+ * Stores the origins of the transactions that this node accepted. Thread-safe. All methods except {@link #record}
+ * block.
+ */
 public final class OriginJournal {
     private static final long MAX_WAITING_BYTES = 4 << 20;
     private static final int ENTRY_BYTES = 64;
@@ -29,7 +32,10 @@ public final class OriginJournal {
     private final Queue<Entry> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicLong waitingBytes = new AtomicLong();
 
-    /** The intact bytes of each file by its base; negative until it is read. */
+    /**
+     * The intact length of each file in bytes, by base sequence number. The value is negative until the file has been
+     * read.
+     */
     private final NavigableMap<Long, Long> files = new ConcurrentSkipListMap<>();
 
     private record Entry(long seq, Origin origin) {
@@ -43,10 +49,10 @@ public final class OriginJournal {
     }
 
     /**
-     * Transactions of an account.
+     * A page of the transactions of one account.
      *
-     * @param seqs the newest first
-     * @param before older ones than this were not looked at; 0 if all were
+     * @param seqs the sequence numbers, newest first
+     * @param before the lowest sequence number that was searched; 0 if the search is complete
      */
     public record Matches(List<Long> seqs, long before) {}
 
@@ -62,7 +68,10 @@ public final class OriginJournal {
         }
     }
 
-    /** Keeps it for the next {@link #flush}. It is dropped if too much waits: no commit waits for this disk. */
+    /**
+     * Queues an origin for the next {@link #flush}. Drops it if the queue is full, so that commits never wait for the
+     * disk.
+     */
     public void record(long seq, Origin origin) {
         if (waitingBytes.get() < MAX_WAITING_BYTES) {
             Entry entry = new Entry(seq, origin);
@@ -71,7 +80,7 @@ public final class OriginJournal {
         }
     }
 
-    /** Writes what was recorded. */
+    /** Writes the queued origins to their files. */
     public synchronized void flush() throws IOException {
         Map<Long, Map<Origin, List<Long>>> byFile = new HashMap<>();
         long bytes = 0;
@@ -93,7 +102,7 @@ public final class OriginJournal {
         }
     }
 
-    /** Deletes the files that hold only older transactions than {@code seq}. */
+    /** Deletes the files that contain only transactions older than {@code seq}. */
     public synchronized void dropBefore(long seq) throws IOException {
         for (long base : files.headMap(OriginFile.base(seq)).keySet()) {
             Files.deleteIfExists(file(base));
@@ -101,7 +110,9 @@ public final class OriginJournal {
         }
     }
 
-    /** The origins of those of {@code seqs} that it has, with or without their statements. */
+    /**
+     * Returns the recorded origins of {@code seqs}, optionally with their statements. Unknown transactions are omitted.
+     */
     public Map<Long, Origin> find(Set<Long> seqs, boolean withStatements) throws IOException {
         flush();
         Map<Long, Origin> found = new HashMap<>();
@@ -123,7 +134,10 @@ public final class OriginJournal {
         return found;
     }
 
-    /** The newest transactions of {@code account} that are older than {@code before}, as far as the time allows. */
+    /**
+     * Returns the newest transactions of {@code account} that are older than {@code before}. Returns a partial result
+     * if the timeout expires.
+     */
     public Matches madeBy(String account, long before, int limit, Duration patience) throws IOException {
         flush();
         long deadline = System.nanoTime() + patience.toNanos();

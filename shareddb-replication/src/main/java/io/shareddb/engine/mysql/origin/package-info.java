@@ -1,4 +1,7 @@
-/** Who made a transaction. The log does not say; the node that took the commit keeps it in files of its own. */
+/**
+ * Records which client ran a transaction. The Raft log does not contain this information, so the node that accepted the
+ * commit stores it in local files.
+ */
 @NullMarked
 package io.shareddb.engine.mysql.origin;
 

@@ -3,25 +3,25 @@ package io.shareddb.engine.mysql.outcome;
 import java.util.Locale;
 
 /**
- * What became of a transaction.
+ * The outcome of a transaction.
  *
- * @param seq its sequence number if it is committed, else 0
- * @param reason why it is pending or unknown, else empty
+ * @param seq the sequence number if the transaction is committed, otherwise 0
+ * @param reason why the outcome is pending or unknown, otherwise empty
  */
 public record CommitOutcome(State state, long seq, String reason) {
     static final CommitOutcome ROLLED_BACK = new CommitOutcome(State.ROLLED_BACK, 0, "");
 
-    /** The first two are final. */
+    /** The possible outcomes. {@code COMMITTED} and {@code ROLLED_BACK} are final. */
     public enum State {
         COMMITTED,
-        /** It has changed nothing, and never will. */
+        /** The transaction has changed nothing, and never will. */
         ROLLED_BACK,
-        /** Not decided yet: ask again. */
+        /** The outcome is not decided yet. The client should retry. */
         PENDING,
-        /** The log cannot tell. */
+        /** The outcome cannot be determined from the log. */
         UNKNOWN;
 
-        /** As clients read it. */
+        /** Returns the text that clients receive. */
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', ' ');
         }

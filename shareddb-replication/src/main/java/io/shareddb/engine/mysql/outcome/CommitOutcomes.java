@@ -21,11 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Issues tokens on the leader, and answers for those of any leader. Thread-safe; does not block.
+ * Issues commit tokens on the leader, and resolves the tokens of any leader. Thread-safe and non-blocking.
  *
- * <p>A transaction is committed if the log has its {@link CommitMarker}. It is rolled back if the log does not, and it
- * can no longer get there: it is of an earlier {@link Opening}, or its session here has ended it, or it is revoked
- * before its {@code COMMIT} is sent. That is settled before the log is searched.
+ * <p>A transaction is committed if the log contains its {@link CommitMarker}. It is rolled back if the marker is
+ * missing and can no longer reach the log. This applies to transactions of an earlier {@link Opening}, transactions
+ * ended by their local session, and transactions revoked before {@code COMMIT}. These conditions are evaluated before
+ * the log is searched.
  */
 public final class CommitOutcomes {
     private static final Logger log = LoggerFactory.getLogger(CommitOutcomes.class);
@@ -42,18 +43,18 @@ public final class CommitOutcomes {
     private final SecureRandom random = new SecureRandom();
     private final Map<TransactionToken, TrackedTransaction> tracked = new ConcurrentHashMap<>();
 
-    /** Where searches go on whose time was up. */
+    /** The sequence number at which each timed-out search resumes. */
     private final Map<TransactionToken, Long> searches = new ConcurrentHashMap<>();
 
     /**
-     * This node as the leader. Nothing blocks.
+     * The leader state of this node. Neither supplier blocks.
      *
-     * @param writableEpoch the epoch in which it takes writes; 0 while it does not
-     * @param readBarrier the end of the history, once a majority has confirmed that it leads
+     * @param writableEpoch supplies the epoch in which this node accepts writes, or 0 if it does not
+     * @param readBarrier supplies the last sequence number of the history, once a quorum has confirmed the leadership
      */
     public record Leader(LongSupplier writableEpoch, Supplier<CompletionStage<Long>> readBarrier) {}
 
-    /** The threads of {@code readers} read the log, and must not be interrupted. */
+    /** Creates an instance. The threads of {@code readers} read the log, and must not be interrupted. */
     public CommitOutcomes(NodeId own, LogArchive archive, TransactionHistory history, Leader leader, Executor readers) {
         this.own = own;
         this.archive = archive;
@@ -63,11 +64,11 @@ public final class CommitOutcomes {
     }
 
     /**
-     * Gives a token to a transaction that is open on this node's engine.
+     * Issues a token for a transaction that is open on this node's engine.
      *
-     * @param epoch in which it began
-     * @param rollBack called on any thread if it is revoked; must not block
-     * @return empty if too many are undecided
+     * @param epoch the epoch in which the transaction began
+     * @param rollBack called on any thread if the transaction is revoked; must not block
+     * @return the tracked transaction, or empty if too many transactions are undecided
      */
     public Optional<TrackedTransaction> track(long epoch, Consumer<TrackedTransaction> rollBack) {
         if (tracked.size() >= MOST_TRACKED) {
@@ -84,16 +85,17 @@ public final class CommitOutcomes {
     }
 
     private Optional<Opening> writable() {
-        Opening opening = Opening.now(archive); // first: the role is closed before the next one opens
+        Opening opening = Opening.now(archive); // read first: writes stop before the next generation starts
         return Optional.of(opening)
                 .filter(open -> open.epoch() > 0
                         && open.epoch() == leader.writableEpoch().getAsLong());
     }
 
     /**
-     * What became of the transaction. One that is still open is rolled back, so that the answer stays true.
+     * Determines the outcome of a transaction. A transaction that is still open is rolled back, so that the result
+     * stays valid.
      *
-     * @return never fails; completes on any thread
+     * @return a stage that never fails, and that completes on any thread
      */
     public CompletionStage<CommitOutcome> resolve(TransactionToken token) {
         Opening opening = writable().orElse(null);

@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction with a token that may still enter the log. Thread-safe: its lock decides between the session that
- * commits it and whoever asks for its outcome.
+ * A transaction that has a commit token and may still reach the log. Thread-safe: its lock decides the race between the
+ * session that commits it and a client that requests its outcome.
  */
 public final class TrackedTransaction {
     private final TransactionToken token;
@@ -28,7 +28,10 @@ public final class TrackedTransaction {
         return token;
     }
 
-    /** Whether {@code COMMIT} may be sent. It may not if somebody was told that the transaction is rolled back. */
+    /**
+     * Starts the commit, and returns whether {@code COMMIT} may be sent. Returns false if the transaction has been
+     * reported as rolled back.
+     */
     public synchronized boolean beginCommit() {
         if (!ended) {
             committingIn = Opening.now(archive);
@@ -36,17 +39,22 @@ public final class TrackedTransaction {
         return !ended;
     }
 
-    /** Whether {@code COMMIT} was sent, and what it did is not known. */
+    /** Returns whether {@code COMMIT} was sent and its result is still unknown. */
     public synchronized boolean isCommitting() {
         return committingIn != null;
     }
 
-    /** The engine has refused the {@code COMMIT}, or the log has all that it committed. */
+    /**
+     * Records that the engine has rejected the {@code COMMIT}, or that the log contains everything that it committed.
+     */
     public synchronized void commitAnswered() {
         committingIn = null;
     }
 
-    /** Its session will not commit it. With an unanswered {@code COMMIT}, it stays undecided. */
+    /**
+     * Records that the session will not commit the transaction. If a {@code COMMIT} is still unanswered, the outcome
+     * stays undecided.
+     */
     public synchronized void release() {
         if (committingIn == null) {
             ended = true;
@@ -54,7 +62,7 @@ public final class TrackedTransaction {
         }
     }
 
-    /** Makes sure that it does not enter the log from now on; false if its {@code COMMIT} is under way. */
+    /** Prevents the transaction from reaching the log from now on. Returns false if its {@code COMMIT} is in flight. */
     synchronized boolean revoke() {
         if (committingIn == null && !ended) {
             release();
@@ -63,7 +71,10 @@ public final class TrackedTransaction {
         return ended;
     }
 
-    /** Ends it if its {@code COMMIT} was sent before {@code writable}, which takes writes and is still the newest. */
+    /**
+     * Ends the transaction if its {@code COMMIT} was sent before the generation {@code writable}, provided that this
+     * generation accepts writes and is still the latest.
+     */
     synchronized void expire(Opening writable) {
         if (committingIn != null && !committingIn.equals(writable) && writable.equals(Opening.now(archive))) {
             committingIn = null;

@@ -10,12 +10,13 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * Names a transaction before it is committed.
+ * Identifies a transaction before it is committed.
  *
- * @param epoch in which it was issued
- * @param afterSeq the end of the history then
- * @param marker random
- * @param checksum of these and of the epoch's leader, so that a damaged or foreign token is not taken for a rollback
+ * @param epoch the epoch in which the token was issued
+ * @param afterSeq the last sequence number of the history at that time
+ * @param marker a random marker
+ * @param checksum covers the other components and the epoch's leader, so that a damaged or foreign token is not
+ *     reported as rolled back
  */
 public record TransactionToken(long epoch, long afterSeq, CommitMarker marker, int checksum) {
     private static final Pattern FORM = Pattern.compile("(\\d{1,18})-(\\d{1,18})-([0-9a-f]{32})-([0-9a-f]{8})");
@@ -27,7 +28,7 @@ public record TransactionToken(long epoch, long afterSeq, CommitMarker marker, i
         return new TransactionToken(epoch, afterSeq, marker, (int) checksum.getValue());
     }
 
-    /** Empty if {@code text} has another form. */
+    /** Parses a token. Returns empty if {@code text} is malformed. */
     public static Optional<TransactionToken> parse(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()) {
@@ -44,7 +45,7 @@ public record TransactionToken(long epoch, long afterSeq, CommitMarker marker, i
         return equals(of(leader, epoch, afterSeq, marker));
     }
 
-    /** As clients get it. */
+    /** Returns the token in the form that clients receive. */
     public String text() {
         return epoch + "-" + afterSeq + "-" + marker.id() + "-" + HexFormat.of().toHexDigits(checksum);
     }

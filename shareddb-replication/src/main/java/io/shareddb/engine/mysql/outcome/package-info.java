@@ -1,4 +1,6 @@
-/** Tells a client that lost its connection whether its commit happened. Start at {@link CommitOutcomes}. */
+/**
+ * Lets a client that lost its connection find out whether its transaction committed. Start at {@link CommitOutcomes}.
+ */
 @NullMarked
 package io.shareddb.engine.mysql.outcome;
 

@@ -29,10 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds one connection of an engine with the history, on a thread of its own. Never interrupted: an interrupt would
- * close the log's files under other readers.
+ * Streams the transaction history to one connection of an engine, on a dedicated thread. The thread must never be
+ * interrupted, because an interrupt would close the log's files for other readers too.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the session
 final class BinlogDumpSession implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(BinlogDumpSession.class);
     private static final int ERROR_MASTER_FATAL = 1236;
@@ -49,16 +49,17 @@ final class BinlogDumpSession implements Runnable {
     private volatile long served;
     private final ByteBuf head = Unpooled.buffer(RelayDialect.HEAD_BYTES);
     private EnginePosition sent;
-    private @Nullable EnginePosition afterDefinition; // null when all definitions that were sent are durable
-    // what the engine has when it has applied all that was sent
-    private long variables; // the newest change of global variables that its appliers have
+    private @Nullable EnginePosition afterDefinition; // null when all DDL that was sent is durable
+    private long variables; // the latest change of global variables that the appliers use
     private long lastWrite = System.nanoTime();
     private long epoch;
     private boolean started;
 
     /**
-     * @param from what the engine has
-     * @param heartbeat how long the engine lets us be silent; zero: for ever
+     * Creates a session.
+     *
+     * @param from the engine's current position
+     * @param heartbeat the longest time that the engine tolerates without events; zero for no limit
      */
     BinlogDumpSession(
             TransactionArchive archive,
@@ -75,18 +76,20 @@ final class BinlogDumpSession implements Runnable {
         this.channel = channel;
         this.from = from;
         this.sent = from;
-        this.afterDefinition = from; // an earlier connection may have ended with one
+        this.afterDefinition = from; // an earlier connection may have ended with DDL
 
         this.silence = heartbeat.isZero() ? Duration.ofSeconds(30) : heartbeat.dividedBy(2);
     }
 
-    /** Ends it and its connection. Any thread; does not wait. */
+    /** Closes the session and its connection without waiting. May be called on any thread. */
     void close() {
         closed.countDown();
         channel.close();
     }
 
-    /** The last transaction that was handed to the connection; 0: none. */
+    /**
+     * Returns the sequence number of the last transaction that was written to the connection, or 0 if there is none.
+     */
     long served() {
         return served;
     }
@@ -117,7 +120,7 @@ final class BinlogDumpSession implements Runnable {
         }
     }
 
-    /** Where the engine stands in the history; null if it was refused. */
+    /** Resolves the engine's position in the history. Returns null if the engine was rejected or has disconnected. */
     private @Nullable Resolution place() throws InterruptedException {
         long deadline = System.nanoTime() + config.maxWait().toNanos();
         while (isOpen()) {
@@ -127,7 +130,7 @@ final class BinlogDumpSession implements Runnable {
             if (!place.diverged() && !place.dropped()) {
                 return place;
             }
-            boolean begun = end.epoch() != 0; // before, what the engine holds may become the beginning
+            boolean begun = end.epoch() != 0; // until then, the engine's data may become the initial state
             if (!maybeAhead || (begun && System.nanoTime() > deadline)) {
                 refuse(place, end);
                 return null;
@@ -191,7 +194,10 @@ final class BinlogDumpSession implements Runnable {
         }
     }
 
-    /** Waits briefly for the last definition. Later transactions lose nothing by that: they queue behind it anyway. */
+    /**
+     * Waits briefly for the last DDL to be applied. This does not delay later transactions, which queue behind it
+     * anyway.
+     */
     private void reportAppliedDefinitions() {
         EnginePosition awaited = afterDefinition;
         try {
@@ -261,12 +267,12 @@ final class BinlogDumpSession implements Runnable {
         long begin = System.nanoTime();
         TransactionRecord next = cursor.next(timeout);
         if (next == null && System.nanoTime() - begin < timeout.toNanos() / 2) {
-            throw new IOException("the Raft log was closed"); // else this would turn around and around
+            throw new IOException("the Raft log was closed"); // avoids a busy loop
         }
         return next;
     }
 
-    /** The engine is told where it is even if there is nothing to send yet. */
+    /** Sends the initial events even if there is no transaction to send yet, so that the engine learns its position. */
     private void startWithoutTransaction(EventStream events) throws IOException {
         long open = archive.committed().epoch();
         if (!started && open != 0) {

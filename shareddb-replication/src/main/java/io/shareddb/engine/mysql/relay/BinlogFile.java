@@ -6,9 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names of the binlog files that external readers see. No such file is stored. A name holds the sequence number of
- * the file's first transaction, and a position counts the log's bytes from there. So every sequence number names a
- * file, and a file with a position means the same on every node. Stateless.
+ * Names the virtual binlog files that external readers see. No such file is stored. A name contains the sequence number
+ * of the file's first transaction, and a position counts the log's bytes from there. Every sequence number therefore
+ * names a file, and a file and position mean the same on every node. Stateless.
  */
 public final class BinlogFile {
     /** The position of a file's first transaction. */
@@ -18,12 +18,12 @@ public final class BinlogFile {
 
     private BinlogFile() {}
 
-    /** Of the file that begins with transaction {@code seq}. */
+    /** Returns the name of the file that starts with transaction {@code seq}. */
     public static String name(long seq) {
         return String.format(Locale.ROOT, "shareddb.%012d", seq);
     }
 
-    /** The first transaction of a file; empty if that is no name of ours. */
+    /** Returns the sequence number of a file's first transaction, or empty if the name is not in this format. */
     static OptionalLong firstSeq(String name) {
         Matcher matcher = NAME.matcher(name);
         return matcher.matches() ? OptionalLong.of(Long.parseLong(matcher.group(1))) : OptionalLong.empty();

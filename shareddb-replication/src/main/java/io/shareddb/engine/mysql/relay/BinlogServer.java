@@ -36,8 +36,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A binlog server: the engine of a follower replicates from it as if it were a server of its own kind. One engine only;
- * if that connects again, its former connection is closed. Thread-safe.
+ * A binlog server from which a follower's engine replicates as it would from a source of its own flavor. It serves a
+ * single engine, and closes the previous connection when that engine reconnects. Thread-safe.
  */
 public final class BinlogServer implements AutoCloseable {
     private static final int SECRET_BYTES = 16;
@@ -49,23 +49,23 @@ public final class BinlogServer implements AutoCloseable {
     private final AppliedWait applied;
     private final SecureRandom random;
     private final Credentials account;
-    private final AuthWorker authWorker = new AuthWorker(Runnable::run); // methods that need no key are enough for us
+    private final AuthWorker authWorker = new AuthWorker(Runnable::run); // only methods without a key are used
     private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final Channel server;
     private final AtomicLong connections = new AtomicLong();
 
-    /** Guarded by this object's lock: connections come on different event loops. */
+    /** Guarded by this object's lock, because connections arrive on different event loops. */
     private @Nullable BinlogDumpSession current;
 
     private long servedBefore;
 
     /**
-     * Listens; blocks until it does.
+     * Binds the server, and blocks until it is listening.
      *
-     * @param applied what the engine that will be fed has applied
-     * @param group of event loops
-     * @param random makes the account, which is valid for this object only
-     * @throws IOException if the address cannot be had
+     * @param applied the apply progress of the engine that will connect
+     * @param group the event loops
+     * @param random generates the account, which is valid for this instance only
+     * @throws IOException if the address cannot be bound
      */
     public BinlogServer(
             RelayConfig config,
@@ -106,18 +106,18 @@ public final class BinlogServer implements AutoCloseable {
         return Bytes.of(content).toHex();
     }
 
-    /** Where the engine finds us. */
+    /** Returns the address and the account with which the engine connects. */
     public RelayAddress address() {
         InetSocketAddress bound = (InetSocketAddress) server.localAddress();
         return new RelayAddress(config.host(), bound.getPort(), account);
     }
 
-    /** The last transaction that was sent to the engine; 0: none yet. */
+    /** Returns the sequence number of the last transaction that was sent to the engine, or 0 if there is none. */
     public synchronized long served() {
         return current == null ? servedBefore : current.served();
     }
 
-    /** Whether an engine is being fed. */
+    /** Returns whether the binlog is being streamed to an engine. */
     public synchronized boolean isFeeding() {
         return current != null;
     }
@@ -166,7 +166,7 @@ public final class BinlogServer implements AutoCloseable {
         }
     }
 
-    /** The account of {@link #address}, nobody else. */
+    /** Accepts only the account of {@link #address}. */
     private final class OneAccount implements Authenticator {
         @Override
         public CompletionStage<Optional<Credential>> credential(LoginAttempt attempt) {

@@ -17,10 +17,12 @@ import java.util.Locale;
 import java.util.zip.CRC32;
 
 /**
- * Events as the engine gets them: with places in a file that exists for this connection only, and fitting checksums.
- * One thread.
+ * Writes binlog events for a follower's engine. Their positions refer to a virtual file that exists only for this
+ * connection, and their checksums are recomputed. Not thread-safe.
  *
- * <pre>payload: 00 | event</pre>
+ * <pre>
+ * payload: 00 | event
+ * </pre>
  */
 final class EventStream {
     private static final int CHECKSUM_BYTES = 4;
@@ -38,12 +40,12 @@ final class EventStream {
         this.dialect = dialect;
     }
 
-    /** Where the pretended file is at. */
+    /** Returns the current position in the virtual file. */
     long position() {
         return position;
     }
 
-    /** The next file begins. */
+    /** Starts the next virtual file. */
     void rotate(ByteBuffer formatDescription) throws IOException {
         file++;
         position = FIRST_EVENT;
@@ -56,10 +58,13 @@ final class EventStream {
         return String.format(Locale.ROOT, "raft.%06d", file);
     }
 
-    /** The leader's own event, but for its place: it is not in our file. */
+    /**
+     * Returns a copy of the leader's format description event without its position, which does not apply to the virtual
+     * file.
+     */
     static ByteBuf detachedFormat(ByteBuffer event, RelayDialect dialect) {
         ByteBuf copy = Unpooled.copiedBuffer(event);
-        copy.setByte(copy.readableBytes() - CHECKSUM_BYTES - 1, Checksum.CRC32.number()); // all events have it
+        copy.setByte(copy.readableBytes() - CHECKSUM_BYTES - 1, Checksum.CRC32.number()); // all events use CRC32
         if (dialect.rewritesServerId()) {
             EventHeader.setServerId(copy, dialect.serverId());
         }
@@ -67,7 +72,7 @@ final class EventStream {
         return copy;
     }
 
-    /** Tells from where on the stream goes. */
+    /** Writes the event that announces the start position of the stream, if the dialect has one. */
     void opening(EnginePosition from) throws IOException {
         dialect.writeOpening(from, small.clear());
         if (small.isReadable()) {
@@ -90,7 +95,7 @@ final class EventStream {
         out.write(ByteBuffer.allocate(1));
     }
 
-    /** All events of a transaction. */
+    /** Writes all events of a transaction. */
     void transaction(TransactionRecord transaction) throws IOException {
         EventCursor cursor = new EventCursor(transaction, small);
         while (cursor.next()) {

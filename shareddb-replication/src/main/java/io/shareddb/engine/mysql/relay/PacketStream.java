@@ -6,17 +6,20 @@ import io.shareddb.protocol.wire.Packets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Payloads of known length, written piece by piece, as packets; collects them and sends many at once. One thread. */
+/**
+ * Frames payloads of known length as packets while they are written incrementally. Packets are buffered and sent in
+ * batches. Not thread-safe.
+ */
 final class PacketStream implements AutoCloseable {
     private static final int CHUNK_BYTES = 128 << 10;
 
     private final WriteWindow window;
     private final ByteBufAllocator allocator;
     private ByteBuf chunk;
-    private int sequence = 1; // the answer to a command
+    private int sequence = 1; // the stream is the response to a command
     private long payloadRemaining;
     private int packetRemaining;
-    private boolean full; // the packet has the greatest length, so another follows, even an empty one
+    private boolean full; // a packet of maximum length needs a successor, even an empty one
 
     PacketStream(WriteWindow window, ByteBufAllocator allocator) {
         this.window = window;
@@ -24,7 +27,7 @@ final class PacketStream implements AutoCloseable {
         this.chunk = allocator.ioBuffer(CHUNK_BYTES);
     }
 
-    /** A payload of {@code length} bytes follows. */
+    /** Starts a payload of {@code length} bytes. */
     void begin(long length) throws IOException {
         payloadRemaining = length;
         nextPacket();
@@ -40,7 +43,7 @@ final class PacketStream implements AutoCloseable {
         Packets.writeHeader(chunk, packetRemaining, sequence++ & 0xff);
     }
 
-    /** Some of its bytes, which stay the caller's and are read. */
+    /** Appends {@code bytes} to the current payload. The buffer is consumed, but the caller keeps its ownership. */
     void write(ByteBuf bytes) throws IOException {
         while (bytes.isReadable()) {
             int length = step(bytes.readableBytes());
@@ -49,7 +52,7 @@ final class PacketStream implements AutoCloseable {
         }
     }
 
-    /** Some of its bytes, which are read. */
+    /** Appends {@code bytes} to the current payload, and consumes the buffer. */
     void write(ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
             int length = step(bytes.remaining());
@@ -73,7 +76,7 @@ final class PacketStream implements AutoCloseable {
         }
     }
 
-    /** Sends what was collected. */
+    /** Sends the buffered packets. */
     void flush() throws IOException {
         if (chunk.isReadable()) {
             ByteBuf collected = chunk;

@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the dump command of a reader outside the cluster, and then closes its connection. Needs a thread of its own,
- * which must never be interrupted; closing the channel ends it.
+ * Serves the binlog dump command of a reader outside the cluster, and then closes its connection. It needs a dedicated
+ * thread, which must never be interrupted. Close the channel to stop it.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the dump
 public final class ReaderDump implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(ReaderDump.class);
     private static final int MAX_UNSENT_BYTES = 640 << 10;
@@ -34,10 +34,10 @@ public final class ReaderDump implements Runnable {
     private final boolean accounts;
 
     /**
-     * Of an archive that has an epoch.
+     * Creates a dump of an archive that has at least one epoch.
      *
-     * @param channel takes bytes of packets; nobody else writes to it any more
-     * @param accounts whether the reader may see statements about accounts, which hold passwords
+     * @param channel accepts framed packets; this dump must be its only writer from now on
+     * @param accounts whether the reader may see account statements, which contain passwords
      */
     public ReaderDump(
             LogArchive archive, RelayDialect dialect, Channel channel, ReaderRequest request, boolean accounts) {
@@ -58,14 +58,15 @@ public final class ReaderDump implements Runnable {
             out.flush();
         } catch (IOException | InterruptedException e) {
             log.debug("binlog reader {} is gone", channel.remoteAddress(), e);
-        } catch (RuntimeException e) { // retention has overtaken it, for one; it hears why when it comes back
+        // For example, retention has deleted the next transaction. The reader gets the reason when it reconnects.
+        } catch (RuntimeException e) {
             log.warn("disconnecting binlog reader {}: {}", channel.remoteAddress(), FailureText.of(e));
         } finally {
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
     }
 
-    /** Returns the payload that ends the stream. */
+    /** Streams the events, and returns the payload that ends the stream. */
     private Payload answer(PacketStream out) throws IOException, InterruptedException {
         try {
             stream(ReaderStart.of(request, archive, dialect), out);

@@ -22,9 +22,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.zip.CRC32;
 
-/** Writes transactions as the events of {@link BinlogFile}s, for one external reader. One thread. */
+/** Writes transactions as the events of {@link BinlogFile}s for one external reader. Not thread-safe. */
 final class ReaderEvents {
-    /** A reader that resumes by position needs its file from the beginning, so files are small and young. */
+    /** Files are rotated early by size and age, because resuming by position scans the file from its start. */
     private static final long MAX_FILE_BYTES = 4 << 20;
 
     private static final Duration MAX_FILE_AGE = Duration.ofMinutes(10);
@@ -39,14 +39,18 @@ final class ReaderEvents {
     private final CRC32 checksum = new CRC32();
     private final ByteBuf small = Unpooled.buffer();
     private String file;
-    private long position = BinlogFile.START; // of the next transaction
+    private long position = BinlogFile.START; // the start of the next transaction
     private long resumeAt;
     private long fileMillis;
-    private long epoch; // of the last format description
+    private long epoch; // the epoch of the last format description
     private long logicalClock;
     private boolean skipped;
 
-    /** @param accounts whether the reader may see statements about accounts */
+    /**
+     * Creates a writer.
+     *
+     * @param accounts whether the reader may see account statements
+     */
     ReaderEvents(
             PacketStream out,
             TransactionArchive archive,
@@ -64,7 +68,7 @@ final class ReaderEvents {
         this.resumeAt = start.position();
     }
 
-    /** The events that every stream begins with. */
+    /** Writes the events with which every stream begins. */
     void open() throws IOException {
         announce(archive.committed().epoch(), request.checksum());
         if (start.have().filter(have -> !have.text().isEmpty()).isPresent()) {
@@ -75,7 +79,7 @@ final class ReaderEvents {
         }
     }
 
-    /** Whether the reader's position is still to come. */
+    /** Returns whether the reader's start position has not been reached yet. */
     boolean isSeeking() {
         return position < resumeAt;
     }
@@ -85,7 +89,7 @@ final class ReaderEvents {
         send(small);
     }
 
-    /** To be called for each transaction from the first of the file on. */
+    /** Writes or skips a transaction. Must be called for every transaction, starting with the first one of the file. */
     void transaction(TransactionRecord transaction) throws IOException {
         if (position == BinlogFile.START) {
             fileMillis = transaction.timestampMillis();
@@ -111,14 +115,15 @@ final class ReaderEvents {
         boolean complete = events(event, new EventFilter(transaction, accounts));
         position += transaction.eventBytes();
         boolean old = transaction.timestampMillis() - fileMillis > MAX_FILE_AGE.toMillis();
-        // A MySQL replica adds up what it receives, so it is told its position after a gap.
+        // A MySQL replica computes its position from the bytes that it receives, so it needs a rotate event after a
+        // gap.
         if (position >= MAX_FILE_BYTES || old || (mySql && !complete)) {
             beginFile(transaction.seq() + 1);
             announce(epoch, Checksum.CRC32);
         }
     }
 
-    /** A replica passes over events with its own id without a word. */
+    /** Rejects a reader that has the event's server id, because a replica silently skips events with its own id. */
     private void checkServerId(EventCursor event) {
         if (serverId(event) == request.serverId()) {
             throw ReaderStart.fatal("server_id " + request.serverId()
@@ -130,7 +135,10 @@ final class ReaderEvents {
         return dialect.rewritesServerId() ? dialect.serverId() : EventHeader.serverId(event.head());
     }
 
-    /** MySQL numbers transactions per file, and its parallel applier stops if numbers fall within one. */
+    /**
+     * Returns whether the logical clock restarts at this event. MySQL numbers transactions per file, and its parallel
+     * applier stops if the numbers decrease within a file.
+     */
     private boolean restartsClock(EventCursor gtid) {
         long before = logicalClock;
         logicalClock = MySqlGtidEvent.read(gtid.whole(), Checksum.CRC32).sequenceNumber();
@@ -153,7 +161,7 @@ final class ReaderEvents {
         send(EventStream.detachedFormat(archive.formatOf(epoch), dialect));
     }
 
-    /** From the present one to the last; says whether the reader may see them all. */
+    /** Writes the current and all remaining events, and returns whether the filter admitted all of them. */
     private boolean events(EventCursor event, EventFilter filter) throws IOException {
         boolean complete = true;
         do {

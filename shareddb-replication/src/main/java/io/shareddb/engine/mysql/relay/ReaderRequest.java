@@ -5,16 +5,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What an external binlog reader asks for.
+ * The dump request of an external binlog reader.
  *
- * @param gtids what it has already; if present, file and position do not count
- * @param file a {@link BinlogFile}; empty for the oldest
- * @param position in that file, bytes
- * @param serverId the reader's
- * @param follow whether it waits at the end of the history
- * @param heartbeat how long the stream may be silent; zero: for ever
- * @param checksum of the first event, which comes before the format description
- * @param knowsMariaDbGtids if not, it gets {@code BEGIN} instead of these events
+ * @param gtids the transactions that the reader already has; if present, the file and position are ignored
+ * @param file the name of a {@link BinlogFile}; empty for the oldest file
+ * @param position the byte offset in that file
+ * @param serverId the reader's server id
+ * @param follow whether to wait for new transactions at the end of the history
+ * @param heartbeat the longest time without events; zero for no limit
+ * @param checksum the checksum type of the first event, which precedes the format description
+ * @param knowsMariaDbGtids whether the reader supports MariaDB's GTID events; if not, it receives {@code BEGIN} instead
  */
 public record ReaderRequest(
         Optional<String> gtids,

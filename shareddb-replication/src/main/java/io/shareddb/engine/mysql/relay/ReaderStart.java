@@ -12,18 +12,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Where the stream of an external reader begins.
+ * The point at which the stream of an external reader starts.
  *
- * @param file name of the first file
- * @param seq its first transaction
- * @param position in it; what lies before is not sent
- * @param have transactions that are not sent either; empty for a reader without GTIDs
+ * @param file the name of the first file
+ * @param seq the first transaction of that file
+ * @param position the byte offset in that file; earlier events are not sent
+ * @param have the transactions that the reader already has, which are skipped; empty for a reader without GTIDs
  */
 record ReaderStart(String file, long seq, long position, Optional<EnginePosition> have) {
-    /** How long a reader waits that is ahead of this node. */
+    /** How long a reader that is ahead of this node waits for the node to catch up. */
     static final Duration CATCH_UP = Duration.ofSeconds(10);
 
-    /** Reads files; fails with {@link SqlException}. */
+    /** Resolves the start of {@code request}. Blocks on file I/O, and fails with {@link SqlException}. */
     static ReaderStart of(ReaderRequest request, LogArchive archive, RelayDialect dialect) throws InterruptedException {
         if (request.gtids().isPresent()) {
             EnginePosition have = parse(request.gtids().get(), dialect);
@@ -78,7 +78,7 @@ record ReaderStart(String file, long seq, long position, Optional<EnginePosition
                 + ", and the reader needs earlier ones; try another node, or start from a new dump");
     }
 
-    /** Replicas try again after this one. */
+    /** Returns the error for a reader that is ahead of this node. Replicas retry after this error. */
     static SqlException ahead(LogArchive archive) {
         return new SqlException(new ErrPacket(
                 1290,
@@ -87,7 +87,7 @@ record ReaderStart(String file, long seq, long position, Optional<EnginePosition
                         + archive.committed().seq() + "; try again, or use another node"));
     }
 
-    /** Replicas stop after this one. */
+    /** Returns an error after which replicas stop. */
     static SqlException fatal(String message) {
         return new SqlException(new ErrPacket(1236, "HY000", message));
     }

@@ -3,15 +3,15 @@ package io.shareddb.engine.mysql.relay;
 import java.time.Duration;
 
 /**
- * How an engine is fed.
+ * The configuration of the relay.
  *
- * @param host address to listen on, which the engine can reach
- * @param port TCP port; 0: any
- * @param maxFileBytes when the file that we pretend to send gets that large, the next one is begun; at most 2^31,
- *     because positions in it have 32 bits
- * @param maxUnsentBytes how much may wait in memory for the engine to read it
- * @param maxWait how long an engine that seems to hold more than the history is kept waiting: after a restart this node
- *     may not know yet how far the history goes
+ * @param host the address to listen on, which the engine must be able to reach
+ * @param port the TCP port; 0 for any free port
+ * @param maxFileBytes the size at which the virtual binlog file is rotated; at most 2^31, because positions have 32
+ *     bits
+ * @param maxUnsentBytes the number of bytes that may be buffered until the engine reads them
+ * @param maxWait how long an engine that appears to be ahead of the history waits before it is rejected. After a
+ *     restart, this node may not know the end of the history yet.
  */
 public record RelayConfig(String host, int port, long maxFileBytes, int maxUnsentBytes, Duration maxWait) {
     public RelayConfig {
@@ -20,12 +20,14 @@ public record RelayConfig(String host, int port, long maxFileBytes, int maxUnsen
         }
     }
 
-    /** Any port of 127.0.0.1, 1 GB, 4 MB, 10 s. */
+    /**
+     * Returns a configuration for any free port on 127.0.0.1, with 1 GB files, a 4 MB buffer and a wait of 10 seconds.
+     */
     public static RelayConfig onLoopback() {
         return new RelayConfig("127.0.0.1", 0, 1 << 30, 4 << 20, Duration.ofSeconds(10));
     }
 
-    /** The same on another address. */
+    /** Returns a copy that listens on another address. */
     public RelayConfig withHost(String other) {
         return new RelayConfig(other, port, maxFileBytes, maxUnsentBytes, maxWait);
     }

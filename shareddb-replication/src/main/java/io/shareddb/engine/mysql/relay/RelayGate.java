@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Holds transactions back from a follower's engine for a moment, so that it stops at an exact sequence number. The gate
- * opens by itself when its holder stays away. Thread-safe.
+ * Briefly holds back transactions from a follower's engine, so that the engine stops at an exact sequence number. The
+ * gate opens automatically when its lease expires. Thread-safe.
  */
 public final class RelayGate {
     private static final long OPEN = Long.MAX_VALUE;
@@ -19,16 +19,16 @@ public final class RelayGate {
         this.nanoTime = nanoTime;
     }
 
-    /** Lets no further transaction pass for {@code lease}. */
+    /** Blocks all further transactions for the duration of {@code lease}. */
     public synchronized void hold(Duration lease) {
         limit = 0;
         deadlineNanos = nanoTime.getAsLong() + lease.toNanos();
     }
 
     /**
-     * Lets the transactions up to {@code seq} pass, and renews the lease.
+     * Admits the transactions up to {@code seq}, and renews the lease.
      *
-     * @return false if the gate has opened since {@link #hold}; it stays open then
+     * @return false if the gate has opened since {@link #hold}, in which case it stays open
      */
     public synchronized boolean advance(long seq, Duration lease) {
         if (passes(OPEN)) {
@@ -40,13 +40,13 @@ public final class RelayGate {
         return true;
     }
 
-    /** Lets everything pass. */
+    /** Admits all transactions. */
     public synchronized void open() {
         limit = OPEN;
         notifyAll();
     }
 
-    /** Whether transaction {@code seq} may pass. Waits for that up to {@code timeout}, which may be zero. */
+    /** Waits up to {@code timeout}, which may be zero, and returns whether transaction {@code seq} is admitted. */
     public synchronized boolean await(long seq, Duration timeout) throws InterruptedException {
         if (!passes(seq)) {
             TimeUnit.NANOSECONDS.timedWait(this, timeout.toNanos());

@@ -21,8 +21,11 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An engine that has logged in: answers its questions until it asks for the stream. Event loop only. */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+/**
+ * Handles the connection of an authenticated engine, and answers its queries until it requests the binlog stream. Event
+ * loop only.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel
 final class ReplicaConnection extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(ReplicaConnection.class);
     private static final int COM_QUIT = 0x01;
@@ -42,8 +45,10 @@ final class ReplicaConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * @param sequence shared with the encoder
-     * @param capabilities of the connection
+     * Creates a handler.
+     *
+     * @param sequence the counter that is shared with the encoder
+     * @param capabilities the capabilities of the connection
      */
     ReplicaConnection(ReplicaSession session, SequenceCounter sequence, Capabilities capabilities, Starter starter) {
         this.session = session;
@@ -57,7 +62,7 @@ final class ReplicaConnection extends ChannelInboundHandlerAdapter {
         ByteBuf payload = (ByteBuf) message;
         try {
             if (fed) {
-                ctx.close(); // all that is left to say is goodbye
+                ctx.close(); // only COM_QUIT is expected now
             } else if (session.isDump(payload)) {
                 dump(ctx, payload);
             } else {
@@ -77,7 +82,7 @@ final class ReplicaConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         fed = true;
-        sequence.reset(); // for a farewell
+        sequence.reset(); // for a final COM_QUIT
         ctx.pipeline().remove(PayloadEncoder.class);
         starter.feed(ctx, from, session.heartbeat());
     }

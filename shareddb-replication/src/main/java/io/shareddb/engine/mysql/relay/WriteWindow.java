@@ -4,15 +4,18 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.io.IOException;
 
-/** Writes to a channel from a thread of its own, which waits while too much is unsent. Thread-safe. */
-@SuppressWarnings("FutureReturnValueIgnored") // failed writes close the channel, which is heard of
+/**
+ * Applies backpressure to a thread that writes to a channel: the thread blocks while too many bytes are unsent.
+ * Thread-safe.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which send() detects
 final class WriteWindow {
     private static final long CHECK_MILLIS = 200;
 
     private final Channel channel;
     private final int maxUnsentBytes;
 
-    /** Guarded by this object's lock: the writer adds, the event loop takes away. */
+    /** Guarded by this object's lock. The writer increments it, and the event loop decrements it. */
     private long unsent;
 
     WriteWindow(Channel channel, int maxUnsentBytes) {
@@ -21,7 +24,7 @@ final class WriteWindow {
     }
 
     /**
-     * Sends {@code bytes}, which are owned by this method.
+     * Sends {@code bytes}, and takes ownership of the buffer.
      *
      * @throws IOException if the channel is closed
      */

@@ -1,4 +1,4 @@
-/** Follower side: from the archive into the engine, as a binlog server. */
+/** Acts as a binlog server that streams transactions from the archive to a follower's engine. */
 @NullMarked
 package io.shareddb.engine.mysql.relay;
 

@@ -17,14 +17,17 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds changes of rows that may have changed others through a foreign key, which the log does not show. Immutable. */
+/**
+ * Detects row changes that may have cascaded to other rows through a foreign key. The log does not contain cascaded
+ * changes. Immutable.
+ */
 final class Cascades {
     private static final String NAME = "`(?:[^`]|``)+`";
     private static final Pattern REFERENCE =
             Pattern.compile(" REFERENCES (" + NAME + "\\.)?(" + NAME + ") \\((.*`)\\)(.*)");
 
     private final Set<String> onDelete = new HashSet<>();
-    private final Map<String, String> onUpdate = new HashMap<>(); // the columns that are referred to
+    private final Map<String, String> onUpdate = new HashMap<>(); // the referenced columns, by parent table
 
     Cascades(Schema schema) {
         for (SchemaObject child : schema.objects(SchemaObject.Kind.TABLE)) {
@@ -41,7 +44,7 @@ final class Cascades {
         }
     }
 
-    /** The test for changes of one table. */
+    /** Returns a predicate that tests whether a change of {@code table} may have cascaded. */
     Predicate<RowsEvent.Change> of(TableMapEvent table) {
         String name = lower(Quoting.name(table.database()) + "." + Quoting.name(table.table()));
         List<String> columns = LoggedColumns.quotedNames(table);

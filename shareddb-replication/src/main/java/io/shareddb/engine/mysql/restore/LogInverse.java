@@ -28,12 +28,12 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the first image of each row that transactions change. A before image is what the row was; an after image
- * means that it did not exist. Anything that leaves doubt ends with {@link NotInvertibleException}. One thread at a
- * time.
+ * Computes the inverse of a range of transactions by collecting the first image of each changed row. A before image is
+ * the row's original value, and an after image means that the row did not exist. Throws {@link NotInvertibleException}
+ * whenever the inverse is uncertain. Not thread-safe.
  */
 final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
-    /** Statements that change nothing that a restore would. */
+    /** Statements that do not affect anything that a restore changes. */
     private static final Pattern HARMLESS = Pattern.compile(
             "(?i)(?:(?:CREATE|ALTER|DROP|RENAME) (?:USER|ROLE)|GRANT|REVOKE|SET PASSWORD|FLUSH|ANALYZE|OPTIMIZE)\\s"
                     + "|CREATE (?:DATABASE IF NOT EXISTS shareddb$|TABLE IF NOT EXISTS shareddb\\.)");
@@ -46,7 +46,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     private final Map<List<String>, Source> sources = new LinkedHashMap<>();
     private final MessageDigest digest;
 
-    /** A table of the log; {@code restored} is empty outside the scope. */
+    /** A table that occurs in the log. {@code restored} is empty if the table is outside the restore scope. */
     private record Source(Predicate<RowsEvent.Change> cascades, Optional<Restored> restored) {}
 
     private record Restored(
@@ -136,14 +136,17 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
                 .toList();
     }
 
-    /** Of the tables that have changed so far. */
+    /** Returns the triggers of the tables that have changed so far. */
     List<SchemaObject> triggers() {
         return restored().stream()
                 .flatMap(table -> plan.live().triggers(table.table()).stream())
                 .toList();
     }
 
-    /** Adds the inverse to {@code patch}; once. Examples get their present values from {@code live}. */
+    /**
+     * Adds the inverse to {@code patch}. Must be called only once. The current values of example rows are read from
+     * {@code live}.
+     */
     List<TableChange> addTo(RowPatch patch, BulkConnection live) throws IOException {
         List<TableChange> changes = new ArrayList<>();
         for (Restored table : restored()) {
@@ -182,8 +185,8 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
     }
 
     /**
-     * The net change of each row in a part of the log, in 13 MB: a hash table with open addressing. A row is known by a
-     * 128-bit hash of its key. One thread.
+     * Tracks the net change of each row in a range of the log. It is an open-addressing hash table of 13 MB, which
+     * identifies a row by a 128-bit hash of its key. Not thread-safe.
      */
     private static final class ChangedKeys {
         static final int MAX_KEYS = 400_000;
@@ -192,7 +195,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
 
         private final long[] high = new long[SLOTS];
         private final long[] low = new long[SLOTS];
-        private final long[] balance = new long[SLOTS]; // hashes of after images, minus those of before images
+        private final long[] balance = new long[SLOTS]; // sum of after-image hashes minus sum of before-image hashes
         private final BitSet used = new BitSet();
         private final BitSet existed = new BitSet();
         private final BitSet exists = new BitSet();
@@ -201,7 +204,7 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
         /**
          * Adds the next image of a row.
          *
-         * @return the row's slot if this is its first image; else -1
+         * @return the row's slot if this is its first image, otherwise -1
          */
         int add(ByteBuffer keyHash, long rowHash, boolean before) {
             long keyHigh = keyHash.getLong();
@@ -231,7 +234,10 @@ final class LogInverse implements TransactionDecoder.Listener, AutoCloseable {
             return balance[slot] != 0;
         }
 
-        /** Above 0 if the row is to be inserted, below 0 if it is to be deleted, 0 if it is to be updated. */
+        /**
+         * Returns a positive value if the row must be inserted, a negative value if it must be deleted, and 0 if it
+         * must be updated.
+         */
         int direction(int slot) {
             return Boolean.compare(existed.get(slot), exists.get(slot));
         }

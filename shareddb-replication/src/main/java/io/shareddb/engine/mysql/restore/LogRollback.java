@@ -18,9 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Rolls back by the log alone, where only rows have changed. Its time depends on those changes, not on the size of the
- * database, and it needs neither a backup nor a scratch engine. Everything blocks, and may end with
- * {@link NotInvertibleException}. One thread, one use.
+ * Rolls back to an earlier state using only the log, which is possible if only rows have changed. The duration depends
+ * on the amount of changes, not on the size of the database, and neither a backup nor a scratch engine is needed.
+ *
+ * <p>All methods block, and may throw {@link NotInvertibleException}. An instance is single-use and not thread-safe.
  */
 public final class LogRollback {
     private static final long MAX_LOG_BYTES = 1 << 30;
@@ -34,7 +35,7 @@ public final class LogRollback {
     private long readSeq;
     private long readBytes;
 
-    /** For the state after the transaction {@code seq}. */
+    /** Creates a rollback to the state after transaction {@code seq}. */
     public LogRollback(
             RestoreTarget target, TransactionArchive archive, long seq, RestoreScope scope, Workspace workspace) {
         this.target = target;
@@ -45,7 +46,7 @@ public final class LogRollback {
         this.plan = new RestorePlan(schema, schema, scope);
     }
 
-    /** As {@link Restore#preview}. */
+    /** Returns the changes that the rollback would make; see {@link Restore#preview}. */
     public RestorePreview preview() throws IOException {
         try (LogInverse inverse = new LogInverse(plan, workspace);
                 RowPatch patch = new RowPatch(workspace, false);
@@ -56,11 +57,11 @@ public final class LogRollback {
         }
     }
 
-    /** As {@link Restore#apply}. */
+    /** Performs the rollback; see {@link Restore#apply}. */
     public RestoreResult apply(Workspace.Listener lastChance) throws IOException {
         try (LogInverse inverse = new LogInverse(plan, workspace);
                 RowPatch patch = new RowPatch(workspace, true)) {
-            readToTheEnd(inverse); // most of it, while clients still write
+            readToTheEnd(inverse); // reads most of the log while clients can still write
             return RestoreTransaction.run(
                     target, workspace, lastChance, transaction -> applyIn(transaction, inverse, patch));
         } catch (RestoreException e) {
@@ -99,7 +100,10 @@ public final class LogRollback {
                 plan, inverse.triggers(), Account.all(target.engine().administration()), target.policy());
     }
 
-    /** On threads that nobody interrupts: an interrupt would close the log's files under other readers. */
+    /**
+     * Reads the log to its end. Uses separate threads that are never interrupted, because an interrupt would close the
+     * log's files for other readers too.
+     */
     private void readToTheEnd(LogInverse inverse) throws IOException {
         long end = archive.committed().seq();
         while (readSeq < end) {

@@ -22,12 +22,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns row images of the log into the values that a query of the table gives.
+ * Converts row images from the log to the values that a query of the table returns.
  *
- * @param positions of each of {@code columns} in an image
+ * @param positions the index in a row image of each of {@code columns}
  */
 record LoggedColumns(Columns columns, List<Integer> positions) {
-    /** Types whose form in the log is known to be exact. */
+    /** The types whose logged representation is known to be exact. */
     private static final Pattern EXACT =
             Pattern.compile(".*(int|char|text|binary|blob|linestring|polygon)|geom.*|decimal|float|double|bit|enum|set"
                     + "|json|year|date|time|datetime|timestamp");
@@ -48,7 +48,7 @@ record LoggedColumns(Columns columns, List<Integer> positions) {
                 .toList();
     }
 
-    /** The same table, decoded without conversions: texts as their bytes, choices as their numbers. */
+    /** Returns a table map that decodes without conversions: strings as bytes, and ENUM and SET values as numbers. */
     static TableMapEvent raw(TableMapEvent logged) {
         List<RowColumn> columns = logged.columns().stream()
                 .map(RowColumn::withRawText)
@@ -58,7 +58,7 @@ record LoggedColumns(Columns columns, List<Integer> positions) {
         return new TableMapEvent(logged.tableId(), logged.database(), logged.table(), columns, logged.key());
     }
 
-    /** For each of the {@code wanted} columns: {@code i32 length | bytes}, with the length -1 for NULL. */
+    /** Encodes each of the {@code wanted} columns as {@code i32 length | bytes}, with a length of -1 for NULL. */
     byte[] encode(List<@Nullable Object> image, IntStream wanted) {
         ByteBuf out = Unpooled.buffer();
         wanted.forEach(column -> {
@@ -70,7 +70,7 @@ record LoggedColumns(Columns columns, List<Integer> positions) {
         return ByteBufUtil.getBytes(out);
     }
 
-    /** Tells {@code row} all values that {@link #encode} wrote. */
+    /** Passes all values that {@link #encode} wrote to {@code row}. */
     static void decode(byte[] encoded, RowSink row) throws IOException {
         for (ByteBuffer in = ByteBuffer.wrap(encoded); in.hasRemaining(); ) {
             int length = in.getInt();

@@ -1,6 +1,9 @@
 package io.shareddb.engine.mysql.restore;
 
-/** The log alone does not tell the earlier state exactly. Nothing was changed; a scratch engine can tell it. */
+/**
+ * Signals that the earlier state cannot be derived exactly from the log alone. Nothing was changed, and a restore with
+ * a scratch engine is still possible.
+ */
 public final class NotInvertibleException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -20,10 +20,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A key by which two versions of a table are merged. Engine and Java order numbers by value and all else by bytes.
- * Where they disagree, a merge deletes and inserts more rows than it must, and is still right.
+ * The key on which two versions of a table are merged. Both the engine and this class order numbers by value and all
+ * other types by bytes. If the two orders differ, the merge deletes and inserts more rows than necessary, but its
+ * result is still correct.
  *
- * @param positions among the columns of {@code table}
+ * @param positions the indexes of the key columns in {@code table}
  */
 record PrimaryKey(TableCopy table, List<Integer> positions) {
     private static final Pattern DEFINITION = Pattern.compile("(?m)^  PRIMARY KEY \\((`.*?`)(?: DESC)?\\)");
@@ -31,7 +32,10 @@ record PrimaryKey(TableCopy table, List<Integer> positions) {
     private static final Set<String> ORDERED_BY_BYTES = Set.of("binary", "varbinary", "date", "datetime", "timestamp");
     private static final int MAX_BYTES = 4096;
 
-    /** Empty if single rows of the table cannot be found exactly, or not be changed in a transaction. */
+    /**
+     * Returns the table's key, or empty if individual rows cannot be identified exactly or cannot be changed in a
+     * transaction.
+     */
     static Optional<PrimaryKey> of(SchemaObject definition, TableCopy table) {
         Matcher key = DEFINITION.matcher(definition.sql());
         if (!key.find()
@@ -49,7 +53,7 @@ record PrimaryKey(TableCopy table, List<Integer> positions) {
         return exact ? Optional.of(new PrimaryKey(table, positions)) : Optional.empty();
     }
 
-    /** Reads the table in the order of {@link #compare}. */
+    /** Returns a view of the table that is read in the order of {@link #compare}. */
     TableCopy ordered() {
         String order = positions.stream()
                 .map(at -> Row.isNumber(type(at)) || ORDERED_BY_BYTES.contains(type(at))
@@ -72,7 +76,7 @@ record PrimaryKey(TableCopy table, List<Integer> positions) {
         return 0;
     }
 
-    /** Writes the condition that finds {@code row}. */
+    /** Writes the condition that selects {@code row}. */
     void writeCondition(Row row, Spool out) throws IOException {
         String separator = "";
         for (int at : positions) {
@@ -82,7 +86,7 @@ record PrimaryKey(TableCopy table, List<Integer> positions) {
         }
     }
 
-    /** The query for the present version of {@code row}. */
+    /** Returns the query for the current version of {@code row}. */
     String select(Row row) throws IOException {
         StringJoiner query = new StringJoiner(" AND ", table.query() + " WHERE ", " LIMIT 1");
         for (int at : positions) {

@@ -12,7 +12,10 @@ import io.shareddb.engine.mysql.scratch.ScratchEngine;
 import java.io.IOException;
 import java.util.List;
 
-/** Compares the cluster with a scratch engine, or makes it equal. One thread, one use; everything blocks. */
+/**
+ * Compares the cluster's data with a scratch engine, or restores it to that engine's state. All methods block. An
+ * instance is single-use and not thread-safe.
+ */
 public final class Restore {
     private final RestoreTarget target;
     private final EngineAccess source;
@@ -30,7 +33,7 @@ public final class Restore {
         this.sourceSchema = Schema.read(this.source.administration(), scope::hasDatabase);
     }
 
-    /** Changes and locks nothing. */
+    /** Returns the changes that the restore would make, without changing or locking anything. */
     public RestorePreview preview() throws IOException {
         RestorePlan plan = plan();
         boolean onlyRows = plan.changesOnlyRows();
@@ -43,9 +46,9 @@ public final class Restore {
     }
 
     /**
-     * Restores. After a failure the fence tells whether {@link RestoreTarget#recover} is needed.
+     * Performs the restore. After a failure, the fence indicates whether {@link RestoreTarget#recover} is needed.
      *
-     * @param lastChance is called before the commit point; nothing cancels the restore after it
+     * @param lastChance called before the commit point; the restore cannot be cancelled after that
      */
     public RestoreResult apply(Workspace.Listener lastChance) throws RestoreException {
         return RestoreTransaction.run(target, workspace, lastChance, transaction -> {
@@ -67,7 +70,7 @@ public final class Restore {
             RestorePlan first, RestoreTransaction transaction, BulkConnection rows, RowPatch patch) throws IOException {
         try (BulkConnection second = target.openStaging()) {
             Staging staging = new Staging(second, rows, transaction.beginJournal(), workspace);
-            staging.stage(first); // the longest part, so clients still write
+            staging.stage(first); // the longest phase, so it runs while clients can still write
             transaction.closeFence();
             RestorePlan plan = plan();
             transaction.lock(plan);
@@ -102,7 +105,8 @@ public final class Restore {
     }
 
     /**
-     * Dumps mostly name {@code root@localhost}; creating that account would shadow {@code root@%} for local clients.
+     * Returns the replacement for a missing definer. Most dumps name {@code root@localhost}, but creating that account
+     * would shadow {@code root@%} for local clients.
      */
     private Account substitute(Account missing) {
         return missing.equals(DumpLoader.defaultDefiner()) ? target.owner() : new Account(missing.user(), "%");

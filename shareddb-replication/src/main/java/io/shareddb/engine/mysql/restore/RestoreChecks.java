@@ -17,19 +17,24 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What to know before a restore, in sentences.
+ * The results of the checks before a restore, as sentences for the user.
  *
- * @param obstacles each of them prevents it
+ * @param obstacles the problems that prevent the restore
+ * @param warnings the problems that do not prevent it
  */
 public record RestoreChecks(List<String> obstacles, List<String> warnings) {
     private static final Pattern FOREIGN_KEY = Pattern.compile("(?m)^  CONSTRAINT (`.*`) FOREIGN KEY ");
     private static final Pattern ROW_COLUMN = Pattern.compile(
             "(?iU)(?<![\\w.])(?<!FROM |INTO |JOIN |UPDATE |CALL )(?:NEW|OLD)\\.(?:`([^`]+)`|([\\w$]+))");
 
-    /** Engines show a character of four bytes in a label or a default as a question mark. */
+    /** Engines display a four-byte character in an ENUM or SET label or in a default as a question mark. */
     private static final Pattern LOST_CHARACTER = Pattern.compile("` (?:enum|set)\\([^)\\n]*\\?| DEFAULT '[^'\\n]*\\?");
 
-    /** @param created the objects in the form that the cluster gets */
+    /**
+     * Runs all checks for {@code plan}.
+     *
+     * @param created the objects as they will be created on the cluster
+     */
     static RestoreChecks of(
             RestorePlan plan, List<SchemaObject> created, List<Account> accounts, StatementPolicy policy) {
         RestoreChecks checks = new RestoreChecks(new ArrayList<>(), new ArrayList<>());

@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.restore;
 
-/** The names of the databases that a restore uses for its own work. A restore never replaces them. */
+/** The names of the databases that a restore uses internally. A restore never replaces them. */
 final class RestoreDatabases {
     /** The cluster's own database, which holds the journal. */
     static final String JOURNAL = "shareddb";
@@ -8,7 +8,7 @@ final class RestoreDatabases {
     /** The prefix of the databases that hold staged tables. */
     static final String STAGING_PREFIX = "shareddb_restore_";
 
-    /** The beginning of the step that drops a database of staged tables. */
+    /** The prefix of the statement that drops a staging database. */
     static final String DROP_STAGING = "DROP DATABASE IF EXISTS " + STAGING_PREFIX;
 
     private RestoreDatabases() {}

@@ -2,11 +2,11 @@ package io.shareddb.engine.mysql.restore;
 
 import java.io.IOException;
 
-/** A restore did not end as planned. The message says what became of the data. */
+/** Signals that a restore failed. The message describes the resulting state of the data. */
 public final class RestoreException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** What became of the data. */
+    /** The state of the data after the failure. */
     public enum Outcome {
         NOT_APPLIED("Nothing was changed."),
         UNKNOWN("The restore was applied either completely or not at all; a new dry run shows which."),

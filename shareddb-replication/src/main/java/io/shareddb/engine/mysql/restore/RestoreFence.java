@@ -3,29 +3,27 @@ package io.shareddb.engine.mysql.restore;
 import io.shareddb.engine.EngineException;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 
-/**
- * Tells the leader's proxy when to refuse clients' writes: while the definitions are between two states. Thread-safe.
- */
+/** Makes the leader's proxy reject client writes while a restore has changed the schema only partially. Thread-safe. */
 public final class RestoreFence {
     private volatile boolean applying;
     private volatile boolean unfinished;
 
-    /** Does not block. */
+    /** Returns whether client writes must be rejected. Does not block. */
     public boolean isClosed() {
         return applying || unfinished;
     }
 
-    /** Whether the journal may have steps that nobody executes. */
+    /** Returns whether the journal may contain steps that no running restore is executing. */
     public boolean isUnfinished() {
         return unfinished;
     }
 
-    /** Looks at the journal of an engine that is about to lead, before any client writes; blocks. */
+    /** Checks the journal of an engine that is about to become the leader, before any client writes. Blocks. */
     public void inspect(EngineAccess engine) {
         try {
             unfinished = RestoreJournal.hasSteps(engine);
         } catch (EngineException e) {
-            unfinished = true; // the node still leads; recovery looks again, and reports what is wrong
+            unfinished = true; // the promotion continues; recovery retries and reports the error
         }
     }
 

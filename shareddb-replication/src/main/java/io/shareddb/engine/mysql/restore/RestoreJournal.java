@@ -21,11 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The steps that lead from the middle of a restore to a whole state. They are rows of a replicated table, so the next
- * leader has them. A step is deleted after it was executed, so only the first one can be executed twice. One thread.
+ * Stores the steps that lead from a partial restore to a consistent state. The steps are rows of a replicated table, so
+ * they survive a failover. Each step is deleted after its execution, so only the first one can be executed twice. Not
+ * thread-safe.
  *
- * @param session on the cluster, without autocommit
- * @param engine the leader's
+ * @param session a session on the cluster, with autocommit off
+ * @param engine the leader's engine
  */
 record RestoreJournal(BulkConnection session, EngineAccess engine) {
 
@@ -36,11 +37,14 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
     static final int LOCK_WAIT_TIMEOUT = 1205;
     private static final Set<Integer> MISSING = Set.of(1049, 1146);
 
-    /** A full disk, a shutdown, a lost leader, a lock, a killed statement: the step is tried again later. */
+    /**
+     * Errors after which the step is retried later: a full disk, a shutdown, a lost leader, a lock conflict or a killed
+     * statement.
+     */
     private static final Set<Integer> TRANSIENT =
             Set.of(0, 3, 1021, 1030, 1037, 1041, 1047, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927, 2013);
 
-    /** A step that ran before fails so: its object exists already, or the table that it renames is gone. */
+    /** Errors of a step that has already run: its object exists, or the table that it renames no longer does. */
     private static final Set<Integer> ALREADY_DONE =
             Set.of(1005, 1007, 1022, 1049, 1050, 1061, 1146, 1304, 1359, 1537, 1826);
 
@@ -48,7 +52,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
         return count(engine) > 0;
     }
 
-    /** -1 if the table does not exist. */
+    /** Returns the number of steps, or -1 if the table does not exist. */
     private static long count(EngineAccess engine) {
         try (AdminSession direct = AdminSession.open(engine.administration(), Engine.SILENCE_OF_LEADER)) {
             return Long.parseLong(direct.value("SELECT COUNT(*) FROM " + TABLE));
@@ -68,7 +72,7 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
         }
     }
 
-    /** Commits steps that undo what is about to be done. */
+    /** Commits the steps that undo an upcoming change. */
     void addUndo(List<RestoreStep> steps) throws IOException {
         insert(steps);
         session.execute("COMMIT");
@@ -89,10 +93,10 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
     }
 
     /**
-     * Executes all steps. One that the engine refuses for good is passed over, or clients could never write again.
+     * Executes all steps. A step that fails permanently is skipped, because clients could otherwise never write again.
      *
-     * @param resumed the first step may have been executed already
-     * @return the errors of those that were passed over
+     * @param resumed whether the first step may have been executed already
+     * @return the errors of the skipped steps
      */
     List<String> execute(boolean resumed) throws IOException {
         List<String> failures = new ArrayList<>();
@@ -128,7 +132,8 @@ record RestoreJournal(BulkConnection session, EngineAccess engine) {
     }
 
     /**
-     * Nobody can write until the steps are done, so an idle reader must not hold one up. Engines do not tell who does.
+     * Executes a step. After a lock wait timeout, closes all client connections and retries, because engines do not
+     * report the lock holder. Writes are blocked until all steps are done, so an idle reader must not delay them.
      */
     private void insist(RestoreStep step) throws IOException {
         try {

@@ -18,7 +18,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The differences between the cluster and a source: first of definitions, then also of rows. One thread. */
+/**
+ * The differences between the cluster and a restore source. Schema differences are computed first, and row differences
+ * are added later. Not thread-safe.
+ */
 final class RestorePlan {
     private static final Set<Kind> TABLE_NAMES = Set.of(Kind.TABLE, Kind.VIEW, Kind.SEQUENCE);
 
@@ -26,7 +29,7 @@ final class RestorePlan {
     private final Schema source;
     private final RestoreScope scope;
 
-    // By id. What is replaced is in both.
+    // These sets hold object ids. A replaced object is in both.
     private final Set<String> dropped = new HashSet<>();
     private final Set<String> created = new HashSet<>();
 
@@ -72,12 +75,12 @@ final class RestorePlan {
         if (object.kind() != Kind.DATABASE) {
             dropped.add(object.id());
         }
-        if (object.kind() == Kind.PACKAGE) { // its body goes with it
+        if (object.kind() == Kind.PACKAGE) { // dropping a package also drops its body
             created.add(Kind.PACKAGE_BODY.keyword() + " " + object.quoted());
         }
     }
 
-    /** All of them, so that they keep their order, and none fires while rows are restored. */
+    /** Replaces all triggers of a table, so that they keep their order and none fires while rows are restored. */
     private void replaceTriggers(SchemaObject table) {
         live.triggers(table).forEach(trigger -> dropped.add(trigger.id()));
         source.triggers(table).forEach(this::replace);
@@ -103,7 +106,7 @@ final class RestorePlan {
         return scope;
     }
 
-    /** The live tables that may change. */
+    /** Returns the live tables that may change. */
     List<SchemaObject> affectedTables() {
         return inScope(live, Kind.TABLE).stream()
                 .filter(table ->
@@ -111,7 +114,10 @@ final class RestorePlan {
                 .toList();
     }
 
-    /** Those, and the sequences that their defaults name: the engine opens them for any insert. */
+    /**
+     * Returns the affected tables and the sequences that their defaults use, because the engine opens those for every
+     * insert.
+     */
     List<String> namesToLock() {
         List<SchemaObject> affected = affectedTables();
         Stream<SchemaObject> sequences = live.objects(Kind.SEQUENCE).stream().filter(sequence -> affected.stream()
@@ -121,7 +127,7 @@ final class RestorePlan {
                 .toList();
     }
 
-    /** Whether one transaction is enough, whatever the rows are. */
+    /** Returns whether a single transaction is sufficient, regardless of which rows differ. */
     boolean changesOnlyRows() {
         return created().isEmpty()
                 && dropped().isEmpty()
@@ -133,7 +139,7 @@ final class RestorePlan {
                                         && live.triggers(table).isEmpty());
     }
 
-    /** Reads both sides, and adds to {@code patch} what single rows can mend. */
+    /** Reads both sides, and adds the differences that can be repaired row by row to {@code patch}. */
     void compareRows(BulkConnection liveRows, BulkConnection sourceRows, RowPatch patch, Workspace workspace)
             throws IOException {
         for (SchemaObject table : inScope(source, Kind.TABLE)) {
@@ -171,7 +177,7 @@ final class RestorePlan {
         return List.copyOf(tables);
     }
 
-    /** Of the source, in the order of creation. */
+    /** Returns the source objects to create, in creation order. */
     List<SchemaObject> created() {
         return source.objects().stream()
                 .filter(object -> created.contains(object.id()))
@@ -182,7 +188,7 @@ final class RestorePlan {
         return created().stream().filter(object -> object.kind() == kind).toList();
     }
 
-    /** Of the cluster, in the order of creation. */
+    /** Returns the live objects to drop, in creation order. */
     List<SchemaObject> dropped() {
         return live.objects().stream()
                 .filter(object -> dropped.contains(object.id()))
@@ -193,7 +199,7 @@ final class RestorePlan {
         return object.kind() == Kind.TABLE && source.rows(object).table().storesRows();
     }
 
-    /** The live triggers that would fire for restored rows. */
+    /** Returns the live triggers that would fire for restored rows. */
     List<SchemaObject> triggersInTheWay() {
         return affectedTables().stream()
                 .filter(table -> !dropped.contains(table.id()))
@@ -202,7 +208,7 @@ final class RestorePlan {
                 .toList();
     }
 
-    /** For people: the definitions that are different afterwards. */
+    /** Returns readable descriptions of the schema changes. */
     List<String> definitions() {
         return Stream.concat(
                         dropped().stream()
@@ -215,7 +221,10 @@ final class RestorePlan {
                 .toList();
     }
 
-    /** What remains to do after the rows are patched. {@code adapt} gives an object the form that the cluster gets. */
+    /**
+     * Returns the steps that remain after the rows are patched. {@code adapt} converts an object to the form in which
+     * it is created on the cluster.
+     */
     List<RestoreStep> steps(Staging staging, UnaryOperator<SchemaObject> adapt) {
         List<RestoreStep> steps =
                 new ArrayList<>(dropped().stream().map(RestoreStep::drop).toList());
@@ -236,7 +245,10 @@ final class RestorePlan {
         return steps;
     }
 
-    /** A sequence that stays never goes back: the world outside may know its numbers. */
+    /**
+     * Returns the steps that set sequence values. A retained sequence never moves backwards, because its values may be
+     * in use outside the database.
+     */
     private List<RestoreStep> sequenceValues() {
         return inScope(source, Kind.SEQUENCE).stream()
                 .filter(sequence -> created.contains(sequence.id())
@@ -248,7 +260,10 @@ final class RestorePlan {
                 .toList();
     }
 
-    /** Raises the counters of tables that stay, because the source may have used ids of rows that it has deleted. */
+    /**
+     * Returns the steps that raise the auto-increment counters of retained tables, because the source may have used ids
+     * for rows that it has deleted.
+     */
     private List<RestoreStep> counters() {
         return inScope(source, Kind.TABLE).stream()
                 .filter(table -> !created.contains(table.id())

@@ -3,9 +3,10 @@ package io.shareddb.engine.mysql.restore;
 import java.util.List;
 
 /**
- * What a restore would change now.
+ * The changes that a restore would make now.
  *
- * @param onlyRows it is one transaction, for which clients wait; otherwise their writes are refused meanwhile
+ * @param onlyRows whether the restore is a single transaction, for which clients wait; otherwise their writes are
+ *     rejected during the restore
  */
 public record RestorePreview(
         List<TableChange> tables, List<String> definitions, boolean onlyRows, RestoreChecks checks) {}

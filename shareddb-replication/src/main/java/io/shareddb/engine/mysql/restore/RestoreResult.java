@@ -3,9 +3,9 @@ package io.shareddb.engine.mysql.restore;
 import java.util.List;
 
 /**
- * What a restore has changed.
+ * The changes that a restore has made.
  *
- * @param undoSeq the restored tables had their former state at this transaction
- * @param seq they have the wanted state at this one
+ * @param undoSeq a transaction at which the restored tables still had their previous state
+ * @param seq the transaction at which they have the requested state
  */
 public record RestoreResult(long undoSeq, long seq, List<TableChange> tables, List<String> definitions) {}

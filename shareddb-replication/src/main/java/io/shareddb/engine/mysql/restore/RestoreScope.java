@@ -4,10 +4,10 @@ import io.shareddb.engine.mysql.dump.SchemaObject;
 import java.util.List;
 
 /**
- * What a restore may change. The cluster's own databases are never part of it.
+ * The objects that a restore may change. The cluster's internal databases are always excluded.
  *
- * @param only each is {@code database} or {@code database.table}; empty for all
- * @param exact whether what the source lacks is dropped; a dump of somebody else may hold a single table
+ * @param only names of the form {@code database} or {@code database.table}; empty for all objects
+ * @param exact whether objects that the source lacks are dropped; a third-party dump may contain just a single table
  */
 public record RestoreScope(List<String> only, boolean exact) {
     boolean hasDatabase(String database) {

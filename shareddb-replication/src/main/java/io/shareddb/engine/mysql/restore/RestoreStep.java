@@ -9,10 +9,10 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 
 /**
- * One change of a definition.
+ * One DDL statement of a restore.
  *
- * @param database the default database for it
- * @param settings a {@code SET} statement that precedes it
+ * @param database the default database for the statement
+ * @param settings a {@code SET} statement that runs before it
  */
 record RestoreStep(String database, String settings, String sql) {
     static RestoreStep of(String sql) {

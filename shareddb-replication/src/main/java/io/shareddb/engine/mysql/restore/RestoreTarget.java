@@ -12,11 +12,12 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 
 /**
- * The cluster, as its leader sees it.
+ * The cluster that a restore writes to, as seen from its leader.
  *
- * @param engine the leader's; only read
- * @param sessions at the leader's proxy, so that a restore has the guarantees of any client; the fence lets them pass
- * @param owner becomes the definer of what a dump creates without naming one
+ * @param engine the leader's engine, used for reads only
+ * @param sessions opens sessions through the leader's proxy, so that a restore has the same guarantees as any client;
+ *     the fence does not block these sessions
+ * @param owner the definer of objects that a dump creates without a {@code DEFINER} clause
  */
 public record RestoreTarget(
         EngineAccess engine,
@@ -27,19 +28,20 @@ public record RestoreTarget(
         Account owner) {
     private static final int LOCK_WAIT_SECONDS = 30;
 
-    /** Unknown to clients, so that none can take the locks. */
+    /** A random suffix of the lock names, so that no client can acquire these locks. */
     private static final UUID LOCK_SUFFIX = UUID.randomUUID();
 
-    /** Opens sessions. */
+    /** Opens sessions through the leader's proxy. */
     @FunctionalInterface
     public interface Sessions {
         BulkConnection open() throws IOException;
     }
 
     /**
-     * Undoes or completes a restore that was interrupted, and lets clients write again. No other restore may run.
+     * Undoes or completes an interrupted restore, and then allows clients to write again. No other restore may run
+     * concurrently.
      *
-     * @return the errors of steps that the engine refuses for good
+     * @return the errors of the steps that the engine rejected permanently
      */
     public List<String> recover() throws IOException {
         try (BulkConnection session = openMain()) {
@@ -58,7 +60,10 @@ public record RestoreTarget(
         return open("staging " + LOCK_SUFFIX, true);
     }
 
-    /** The named lock keeps other restores out, and ends the session if the leader changes. */
+    /**
+     * Opens a session that holds the named lock {@code lock}. The lock excludes other restores, and causes the session
+     * to be closed if the leader changes.
+     */
     private BulkConnection open(String lock, boolean autocommit) throws IOException {
         BulkConnection session = RowScan.prepare(sessions.open());
         try {

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The session that applies a restore: its locks, its journal, and what is known of its outcome. One thread. */
+/** The session that applies a restore, together with its locks, its journal and its outcome so far. Not thread-safe. */
 final class RestoreTransaction {
     private static final int ATTEMPT_SECONDS = 5;
     private static final int ATTEMPTS = 6;
@@ -28,7 +28,7 @@ final class RestoreTransaction {
     private boolean journaled;
     private long undoSeq;
 
-    /** Ends with {@link #commit}. */
+    /** The work of a restore. An implementation must finish by calling {@link #commit}. */
     interface Body {
         RestoreResult run(RestoreTransaction transaction) throws IOException;
     }
@@ -62,7 +62,7 @@ final class RestoreTransaction {
         return Objects.requireNonNull(session);
     }
 
-    /** Before {@link #lock}, if a definition may change. */
+    /** Creates the journal. If the restore may execute DDL, this method must be called before {@link #lock}. */
     RestoreJournal beginJournal() throws IOException {
         journal().create();
         journaled = true;
@@ -77,7 +77,7 @@ final class RestoreTransaction {
         target.fence().applying(true);
     }
 
-    /** Waits for open transactions. */
+    /** Locks the tables of {@code plan}, which waits for open transactions, and checks that the schema is unchanged. */
     void lock(RestorePlan plan) throws IOException {
 
         List<String> tables = new ArrayList<>(plan.namesToLock());
@@ -93,7 +93,7 @@ final class RestoreTransaction {
         undoSeq = target.committedSeq().getAsLong();
     }
 
-    /** In short attempts, so that a cancelled restore gives way soon. */
+    /** Acquires the locks in several short attempts, so that a cancelled restore stops waiting promptly. */
     private void awaitLocks(byte[] sql) throws IOException {
         session().execute("SET lock_wait_timeout=" + ATTEMPT_SECONDS);
         for (int attempt = 1; ; attempt++) {
@@ -123,7 +123,10 @@ final class RestoreTransaction {
         }
     }
 
-    /** Commits the changed rows together with {@code steps}, and then executes those. */
+    /**
+     * Commits the changed rows and the journal entries for {@code steps} in one transaction, and then executes the
+     * steps.
+     */
     RestoreResult commit(List<RestoreStep> steps, List<TableChange> tables, List<String> definitions)
             throws IOException {
         if (journaled) {

@@ -22,8 +22,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements that make rows equal to those of the source. All deletes come first. {@code REPLACE} then needs no
- * order: a row that it displaces through a unique key differs from the source too, and gets its own turn. One thread.
+ * The statements that make the live rows equal to the rows of the source. Not thread-safe.
+ *
+ * <p>All deletes run first. The {@code REPLACE} statements can then run in any order: if one displaces a row through a
+ * unique key, that row also differs from the source and has its own statement.
  */
 final class RowPatch implements AutoCloseable {
     private static final int EXAMPLES_PER_TABLE = 5;
@@ -37,7 +39,11 @@ final class RowPatch implements AutoCloseable {
     private final Map<TableCopy, TableChecksum> expected = new LinkedHashMap<>();
     private int exampleValues;
 
-    /** @param recorded false for a preview, which only counts */
+    /**
+     * Creates an empty patch.
+     *
+     * @param recorded whether to record the statements; false for a preview, which only counts the changes
+     */
     RowPatch(Workspace workspace, boolean recorded) {
         this.workspace = workspace;
         this.recorded = recorded;
@@ -45,7 +51,7 @@ final class RowPatch implements AutoCloseable {
         this.replacements = workspace.spool();
     }
 
-    /** Compares one table and adds its differences. */
+    /** Compares one table with its source and adds the differences to this patch. */
     TableChange add(PrimaryKey key, BulkConnection live, BulkConnection source) throws IOException {
         try (RowScan before = new RowScan(live, key.ordered(), workspace);
                 RowScan after = new RowScan(source, key.ordered(), workspace);
@@ -59,7 +65,7 @@ final class RowPatch implements AutoCloseable {
         }
     }
 
-    /** For differences that are known without a comparison. */
+    /** Adds a table whose differences the caller already knows, so that no comparison is needed. */
     Table add(PrimaryKey key) {
         return new Table(key);
     }
@@ -68,7 +74,11 @@ final class RowPatch implements AutoCloseable {
         return StatementBatch.Target.script(recorded ? script : OutputStream.nullOutputStream());
     }
 
-    /** Executes it in the open transaction, proves that compared tables equal their source, and counts warnings. */
+    /**
+     * Executes the patch in the open transaction and verifies that each compared table now equals its source.
+     *
+     * @return the number of warnings that the engine reported
+     */
     long apply(BulkConnection live) throws IOException {
         long warnings = 0;
         live.execute(Row.SETTINGS);
@@ -104,7 +114,7 @@ final class RowPatch implements AutoCloseable {
         }
     }
 
-    /** One table. */
+    /** Collects the differences of one table. */
     final class Table implements AutoCloseable {
         private final PrimaryKey key;
         private final StatementBatch deleting;
@@ -148,7 +158,11 @@ final class RowPatch implements AutoCloseable {
                     table.database() + "." + table.name(), "patch", inserted, updated, deleted, columns, examples);
         }
 
-        /** @param order below 0 if only {@code before} counts, above 0 if only {@code after} does */
+        /**
+         * Adds one differing row.
+         *
+         * @param order negative to delete {@code before}, positive to insert {@code after}, or zero for an update
+         */
         void differ(int order, Row before, Row after) throws IOException {
             if (order < 0) {
                 deleted++;

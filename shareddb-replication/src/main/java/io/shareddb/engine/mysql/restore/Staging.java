@@ -21,8 +21,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Copies of whole tables in the cluster, which take the place of the live ones by a rename. Each database has one for
- * its copies, so that tables and constraints keep their names. Foreign keys are added after the rename. One thread.
+ * Creates complete copies of tables in the cluster, which later replace the live tables through a rename. Not
+ * thread-safe.
+ *
+ * <p>Each database gets its own staging database, so that tables and constraints keep their names. Foreign keys are
+ * added after the rename.
  */
 final class Staging {
 
@@ -35,7 +38,11 @@ final class Staging {
     private final Map<String, String> databases = new LinkedHashMap<>();
     private final Set<String> created = new HashSet<>();
 
-    /** @param session on the cluster, with autocommit; not the one that locks tables */
+    /**
+     * Creates an empty staging area.
+     *
+     * @param session a cluster session in autocommit mode; must not be the session that locks the tables
+     */
     Staging(BulkConnection session, BulkConnection source, RestoreJournal journal, Workspace workspace) {
         this.session = session;
         this.source = source;
@@ -43,7 +50,7 @@ final class Staging {
         this.workspace = workspace;
     }
 
-    /** Copies the tables that {@code plan} creates, unless they are copied already. */
+    /** Copies the tables that {@code plan} creates, skipping those that have already been copied. */
     void stage(RestorePlan plan) throws IOException {
         for (SchemaObject table : plan.created(Kind.TABLE)) {
             if (plan.isStaged(table) && created.add(table.id())) {
@@ -53,7 +60,7 @@ final class Staging {
         }
     }
 
-    /** A table cannot be created before the sequences that its defaults name. */
+    /** Creates the sequences that the column defaults of {@code table} refer to. They must exist before the table. */
     private void createSequences(SchemaObject table, RestorePlan plan) throws IOException {
         for (SchemaObject sequence : plan.created(Kind.SEQUENCE)) {
             if (table.sql().contains(sequence.quoted())) {

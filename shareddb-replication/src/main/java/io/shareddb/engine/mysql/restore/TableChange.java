@@ -5,11 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a restore does to the rows of one table.
+ * The effect of a restore on the rows of one table.
  *
- * @param name {@code database.table}
- * @param action {@code patch} changes single rows; {@code reload}, {@code create} and {@code drop} concern all rows
- * @param columns of the examples
+ * @param name the table as {@code database.table}
+ * @param action {@code patch}, which changes individual rows, or {@code reload}, {@code create} or {@code drop}, which
+ *     affect all rows
+ * @param columns the column names for the values in {@code examples}
  */
 public record TableChange(
         String name,
@@ -19,7 +20,10 @@ public record TableChange(
         long deleted,
         List<String> columns,
         List<Example> examples) {
-    /** One row, with its values cut short; a side is null where the row does not exist. */
+    /**
+     * One changed row, with truncated values. {@code before} is null for an inserted row, and {@code after} is null for
+     * a deleted row.
+     */
     public record Example(
             @Nullable List<@Nullable String> before,
             @Nullable List<@Nullable String> after) {}

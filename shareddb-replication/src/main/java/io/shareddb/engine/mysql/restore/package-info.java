@@ -1,15 +1,15 @@
 /**
- * Gives the cluster an earlier state, by ordinary statements, wholly or not at all.
+ * Restores the cluster to an earlier state atomically, using ordinary SQL statements.
  *
  * <pre>
- * stage the tables that are replaced     the journal says how to undo this
- * lock tables, compare, drop triggers    the journal says how to undo this
- * one transaction: patch the rows, and replace the journal by the remaining steps    (the commit point)
- * execute the journal
+ * 1. stage the tables to be replaced        (the journal records how to undo this)
+ * 2. lock tables, compare, drop triggers    (the journal records how to undo this)
+ * 3. in one transaction, patch the rows and replace the journal with the remaining steps (commit point)
+ * 4. execute the journal
  * </pre>
  *
- * After a failure, whichever node leads executes the journal. {@link Restore} takes that state from a scratch engine,
- * {@link LogRollback} from the log alone.
+ * <p>After a failure, the current leader executes the journal. {@link Restore} reads the earlier state from a scratch
+ * engine, whereas {@link LogRollback} derives it from the log alone.
  */
 @NullMarked
 package io.shareddb.engine.mysql.restore;

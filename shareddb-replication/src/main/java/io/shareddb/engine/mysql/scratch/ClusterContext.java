@@ -13,13 +13,13 @@ import java.util.stream.Collectors;
 import javax.sql.DataSource;
 
 /**
- * The parts of the cluster that decide what an uploaded dump means: global variables, defaults of databases, and the
- * tables that its views use. Thread-safe; each method queries the engine.
+ * Provides the cluster state that affects how an uploaded dump is interpreted: global variables, database defaults, and
+ * the tables that the dump's views use. Thread-safe; each method queries the engine.
  *
- * @param engine gives connections to an engine of the cluster
+ * @param engine supplies connections to an engine of the cluster
  */
 public record ClusterContext(Supplier<DataSource> engine) {
-    /** The variables that a client's session inherits, and that shape tables or values. */
+    /** The global variables that a client session inherits and that affect tables or values. */
     private static final Set<String> INHERITED = Set.of(
             "time_zone",
             "sql_mode",
@@ -51,7 +51,10 @@ public record ClusterContext(Supplier<DataSource> engine) {
         return value.matches("\\d+") ? value : Quoting.string(value);
     }
 
-    /** Returns the statement that creates {@code database}, with the cluster's collation if the cluster has it. */
+    /**
+     * Returns the statement that creates {@code database}. If the database exists in the cluster, the statement uses
+     * the same collation.
+     */
     String createDatabase(String database) {
         try (AdminSession session = AdminSession.open(engine.get())) {
             return "CREATE DATABASE IF NOT EXISTS " + Quoting.name(database)
@@ -72,7 +75,10 @@ public record ClusterContext(Supplier<DataSource> engine) {
         }
     }
 
-    /** Returns the statement that creates a view with the columns of {@code table}, which no restore copies. */
+    /**
+     * Returns the statement that creates a placeholder view with the columns of {@code table}. A restore never copies
+     * such a view.
+     */
     Optional<String> standIn(TableName table) {
         try (AdminSession session = AdminSession.open(engine.get())) {
             String columns = session

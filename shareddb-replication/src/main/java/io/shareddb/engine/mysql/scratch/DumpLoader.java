@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Executes a dump in a scratch engine. One thread, one dump. */
+/** Loads a dump into a scratch engine. Not thread-safe; each instance loads one dump. */
 public final class DumpLoader {
     private static final String USER = "shareddb_loader";
     private static final int HEAD_BYTES = 512;
@@ -46,7 +46,9 @@ public final class DumpLoader {
     private static final int UNKNOWN_COLUMN = 1054;
     private static final int SYNTAX = 1064;
 
-    /** A full disk, a lack of memory, a killed statement: the dump is not at fault. */
+    /**
+     * Error codes that the dump is not responsible for, such as a full disk, a lack of memory or a killed statement.
+     */
     private static final Set<Integer> OF_THE_MACHINE = Set.of(3, 1021, 1030, 1037, 1041, 1053, 1114, 1317);
 
     private final ScratchEngine engine;
@@ -63,27 +65,29 @@ public final class DumpLoader {
         this.trusted = cluster.isEmpty();
     }
 
-    /** Returns a loader for a dump that this cluster has written, which runs with all privileges. */
+    /** Returns a loader for a dump that this cluster has written. The dump runs with all privileges. */
     public static DumpLoader ofOwnDump(ScratchEngine engine) {
         return new DumpLoader(engine, Optional.empty());
     }
 
-    /** Returns a loader for a file of unknown origin, which means what it would mean to a client of {@code cluster}. */
+    /**
+     * Returns a loader for an untrusted file. The file is interpreted as if a client of {@code cluster} had sent it.
+     */
     public static DumpLoader ofUpload(ScratchEngine engine, ClusterContext cluster) {
         return new DumpLoader(engine, Optional.of(cluster));
     }
 
-    /** The definer of what a dump creates without naming one. */
+    /** Returns the definer of objects that a dump creates without a {@code DEFINER} clause. */
     public static Account defaultDefiner() {
         return new Account(USER, "127.0.0.1");
     }
 
     /**
-     * Executes all of it; blocks.
+     * Executes the whole dump and blocks until it is done.
      *
-     * @param database takes the statements before the first {@code USE}; may be empty
-     * @return warnings for the administrator, such as the statements that were skipped
-     * @throws DumpException with the line of the statement that failed
+     * @param database the default database for statements before the first {@code USE}; may be empty
+     * @return warnings for the administrator, for example about skipped statements
+     * @throws DumpException if a statement fails; the message contains its line number
      */
     public Optional<String> load(InputStream sql, String database, Workspace workspace) throws IOException {
         SqlScript script = new SqlScript(sql);
@@ -111,7 +115,7 @@ public final class DumpLoader {
                             || !statement.head(HEAD_BYTES).matches("(?is)CREATE.* TRIGGER .*")) {
                         throw failure(e, script.line());
                     }
-                    passOver(script.line()); // the trigger has outlived a column, and was broken in the cluster too
+                    passOver(script.line()); // The trigger uses a dropped column, so it was broken in the cluster too.
                 }
             }
             if (isInTransaction(connection)) {
@@ -161,7 +165,7 @@ public final class DumpLoader {
             if (EngineErrors.code(e) != SYNTAX) {
                 throw e;
             }
-            engine.execute("GRANT SET_USER_ID" + to); // its name before MySQL 8.2
+            engine.execute("GRANT SET_USER_ID" + to); // This is the name of the privilege before MySQL 8.2.
         }
         return BulkConnection.open(new InetSocketAddress(access.host(), access.port()), account, Map.of());
     }
@@ -197,7 +201,10 @@ public final class DumpLoader {
         return true;
     }
 
-    /** Accepts only plain ASCII, because the engine could decode other bytes differently from these rules. */
+    /**
+     * Returns the reason to reject the statement text in {@code variable}, if any. Only plain ASCII is accepted,
+     * because the engine could decode other bytes differently from {@link DumpRules}.
+     */
     private static Optional<String> refusalOfPrepared(BulkConnection connection, String variable) throws IOException {
         String charsets = value(connection, "CONCAT(CHARSET(" + variable + "), @@character_set_connection)");
         String hex = value(connection, "IFNULL(HEX(LEFT(" + variable + ", " + MAX_PREPARED_LENGTH + ")), '')");
@@ -210,7 +217,9 @@ public final class DumpLoader {
                 : DumpRules.refusal(text);
     }
 
-    /** Reads an expression as UTF-8, whatever character set the dump has chosen for results. */
+    /**
+     * Evaluates an expression and reads it as UTF-8, regardless of the result character set that the dump has chosen.
+     */
     private static String value(BulkConnection connection, String expression) throws IOException {
         return String.valueOf(connection
                 .rows("SELECT CAST(CONVERT(" + expression + " USING utf8mb4) AS BINARY) LIMIT 1")
@@ -218,7 +227,10 @@ public final class DumpLoader {
                 .get(0));
     }
 
-    /** Creates the cluster's databases, or stand-ins for its tables, only if a statement needs them. */
+    /**
+     * Executes one statement. Creates the cluster's databases, or placeholder views for its tables, only if the
+     * statement needs them.
+     */
     private Optional<OkPacket> execute(BulkConnection connection, Spool statement, String database) throws IOException {
         try {
             return connection.execute(statement.read(0), statement.size(), "a statement of the dump");
@@ -243,7 +255,7 @@ public final class DumpLoader {
             tables.forEach(this::createStandIn);
             try {
                 return execute(connection, statement, database);
-            } finally { // no other statement may read a stand-in, which lacks the rows
+            } finally { // A placeholder has no real rows, so no other statement may read it.
                 tables.forEach(table -> engine.execute("DROP VIEW IF EXISTS " + table.quoted()));
             }
         }
@@ -256,7 +268,10 @@ public final class DumpLoader {
         standIns.put(table, sql);
     }
 
-    /** Keeps the views of the dump valid, unless the dump has meanwhile defined the table or dropped its database. */
+    /**
+     * Recreates a placeholder so that the dump's views stay valid, unless the dump has since created the table or
+     * dropped its database.
+     */
     private void keepStandIn(String sql) {
         try {
             engine.execute(sql);

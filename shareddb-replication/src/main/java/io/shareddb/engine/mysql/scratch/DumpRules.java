@@ -9,9 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which statements of an uploaded dump are executed. The barrier is the account that loads the dump, which reaches the
- * data alone. These rules keep a dump from naming a mightier definer, and pass over what a restore never changes.
- * Stateless.
+ * Decides which statements of an uploaded dump are executed. Stateless.
+ *
+ * <p>The security boundary is the account that loads the dump, which can access application data only. These rules
+ * prevent a dump from naming a more privileged definer, and skip statements on objects that a restore never changes.
  */
 final class DumpRules {
     private static final String SYSTEM = "[`\"]?(?:mysql|sys|performance_schema|information_schema)(?:[`\"\\s]|$)";
@@ -23,14 +24,20 @@ final class DumpRules {
             + "|SET (?:@@)?(?:GLOBAL|PERSIST|PASSWORD|ROLE|DEFAULT ROLE|(?:SESSION[. ])?SQL_LOG_BIN)\\b");
     private static final Pattern ROWS = pattern("(?:INSERT|REPLACE)\\s");
 
-    /** None of these runs dynamic SQL. Every engine executes a comment with so old a version. */
+    /**
+     * Statements that cannot run dynamic SQL. The version comments matched here are old enough for every engine to
+     * execute them.
+     */
     private static final Pattern STATIC =
             pattern("(?:/\\*!50[01]\\d\\d )?(?:CREATE|ALTER|DROP|UPDATE|DELETE|TRUNCATE|RENAME|USE|LOCK|DO|SELECT)\\b"
                     + "|SET +@" + "|/\\*!40000 (?:ALTER|DROP)\\b");
 
     private static final Pattern DYNAMIC = pattern("(?<![a-z_])(?:PREPARE|EXECUTE|CALL|END)(?!\\w)");
 
-    /** The loader checks the text of each {@code PREPARE}, so these only concern statements that it has allowed. */
+    /**
+     * Statements that use a prepared statement. They are safe because the loader checks the text of each
+     * {@code PREPARE}.
+     */
     private static final Pattern OF_PREPARED = pattern("(?:EXECUTE|DEALLOCATE PREPARE) \\w+");
 
     private static final Pattern PREPARE = pattern("PREPARE \\w+ FROM (@\\w+)");
@@ -43,7 +50,10 @@ final class DumpRules {
     private static final Pattern OPERATOR_AS_DEFINER =
             Pattern.compile("DEFINER=([`\"])" + EngineAccess.OPERATOR + "\\1@\\1[^`\"]*\\1");
 
-    /** The head of a definition as the engine shows it. No definer of that object can follow. */
+    /**
+     * The start of a {@code CREATE} statement as the engine prints it. The object's definer cannot appear after this
+     * part.
+     */
     private static final Pattern SHOWN_HEAD =
             Pattern.compile("CREATE (?:ALGORITHM=\\w+ )?(?:DEFINER=(?:CURRENT_USER|`[\\w.-]*`@`[\\w.%:-]*`) )?"
                     + "(?:SQL SECURITY \\w+ )?(?:VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT|TABLE) ");
@@ -56,7 +66,10 @@ final class DumpRules {
 
     private DumpRules() {}
 
-    /** Returns the user variable of {@code PREPARE name FROM @variable}, as Percona Server's dumps have it. */
+    /**
+     * Returns the user variable of {@code PREPARE name FROM @variable}, a form that occurs in dumps from Percona
+     * Server.
+     */
     static Optional<String> preparedVariable(String sql) {
         Matcher prepare = PREPARE.matcher(plain(sql));
         return prepare.matches() ? Optional.of(prepare.group(1)) : Optional.empty();
@@ -70,7 +83,10 @@ final class DumpRules {
         return VIEW.matcher(plain(head)).lookingAt();
     }
 
-    /** Removes the operator as the definer, which is the definer of everything that an API token creates. */
+    /**
+     * Replaces the operator's account as the definer with {@code CURRENT_USER}. The operator is the definer of every
+     * object that is created with an API token.
+     */
     static String withoutOperatorAsDefiner(String sql) {
         return OPERATOR_AS_DEFINER.matcher(sql).replaceFirst("DEFINER=CURRENT_USER");
     }
@@ -79,18 +95,18 @@ final class DumpRules {
         return Pattern.compile(regex, Pattern.CASE_INSENSITIVE);
     }
 
-    /** Whether it does nothing but add rows, so that the rest of it needs no look. */
+    /** Returns whether the statement only adds rows, in which case the rest of its text needs no inspection. */
     static boolean addsRows(String head) {
         return ROWS.matcher(head).lookingAt();
     }
 
-    /** Whether the default database is one of the system after this statement. */
+    /** Returns whether the default database is a system database after this statement. */
     static boolean inSystem(String head, boolean before) {
         Matcher use = USE.matcher(plain(head));
         return use.lookingAt() ? use.group(1) != null : before;
     }
 
-    /** Whether it is about accounts, settings or system tables. */
+    /** Returns whether the statement must be skipped because it affects accounts, settings or system tables. */
     static boolean passesOver(String head, boolean inSystem) {
         String plain = plain(head);
         Matcher database = DATABASE.matcher(plain);
@@ -101,7 +117,11 @@ final class DumpRules {
                 || (inSystem && !INDEPENDENT.matcher(plain).lookingAt());
     }
 
-    /** Why a whole statement must not be executed. */
+    /**
+     * Returns the reason why a statement must not be executed, or empty if it is allowed.
+     *
+     * @param sql the complete statement
+     */
     static Optional<String> refusal(String sql) {
         Matcher head = SHOWN_HEAD.matcher(sql);
         String mayNameDefiner = head.lookingAt() ? head.group() : sql;

@@ -29,10 +29,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * Brings a scratch engine forward with its own applier, as a follower is. The calling thread reads no file of the log,
- * so it may be interrupted.
+ * Replays transactions into a scratch engine through the engine's own applier, in the same way as on a follower. The
+ * calling thread reads no log file, so it can safely be interrupted.
  *
- * @param from what the engine holds, as its family writes it
+ * @param from the engine's current position, in the text format of its flavor
  * @param to the position after the transaction {@code toSeq}
  */
 public record LogReplay(TransactionArchive archive, String from, EnginePosition to, long toSeq) {
@@ -40,7 +40,11 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
     private static final int MAX_RECORD_BYTES = 4096;
     private static final Duration LOOK = Duration.ofMillis(200);
 
-    /** Blocks until the engine holds exactly {@code toSeq}; {@code sent} hears the last transaction that it got. */
+    /**
+     * Replays the transactions and blocks until the engine has applied exactly those up to {@code toSeq}.
+     *
+     * @param sent periodically receives the sequence number of the last transaction sent to the engine
+     */
     public void into(ScratchEngine scratch, Workspace workspace, LongConsumer sent) throws IOException {
         MySqlFlavor family = scratch.family();
         Engine engine = family.administer(scratch.access());
@@ -79,9 +83,9 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
     }
 
     /**
-     * Applies the leader's records of events to {@code states}, because a scratch engine skips the table that holds
-     * them.
-     * The leader records a change in the transaction after it, so this reads one transaction beyond the target.
+     * Applies the leader's status records of scheduled events to {@code states}, because a scratch engine does not
+     * replicate the table that stores them. The leader records a change in the following transaction, so this method
+     * reads one transaction beyond the target.
      */
     private Map<String, String> replayEventStates(Map<String, String> states, EnginePosition start) {
         long last = Math.min(toSeq + 1, archive.committed().seq());
@@ -105,7 +109,7 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
         }
     }
 
-    /** Admits nothing after the transaction {@code lastSeq}. */
+    /** Stops the relay from sending any transaction after {@code lastSeq}. */
     private record UpTo(Engine engine, long lastSeq) implements AppliedWait {
         @Override
         public boolean await(EnginePosition position, Duration timeout) {
@@ -117,7 +121,9 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
             return engine.prepareForDefinition(known);
         }
 
-        /** Never that of a moment in which the applier is restarted. */
+        /**
+         * Returns the engine's state. Synchronization ensures that it is never read while the applier is restarting.
+         */
         synchronized EngineState state() {
             return engine.state();
         }
@@ -125,7 +131,7 @@ public record LogReplay(TransactionArchive archive, String from, EnginePosition 
         @Override
         public boolean admits(long seq, Duration timeout) throws InterruptedException {
             if (seq > lastSeq) {
-                TimeUnit.NANOSECONDS.sleep(timeout.toNanos()); // as at the end of any history
+                TimeUnit.NANOSECONDS.sleep(timeout.toNanos()); // Wait as if the history ended here.
             }
             return seq <= lastSeq;
         }

@@ -36,8 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An engine on loopback that belongs to no cluster, syncs nothing, and is deleted when it is closed. It has no copy of
- * the cluster's accounts: definers get locked accounts that reach the data and nothing else. Thread-safe.
+ * A temporary engine that listens on loopback, belongs to no cluster, never syncs to disk, and is deleted on close.
+ * Thread-safe.
+ *
+ * <p>The engine does not have the cluster's accounts. Definers get locked accounts that can access application data
+ * only.
  */
 public final class ScratchEngine implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ScratchEngine.class);
@@ -52,16 +55,16 @@ public final class ScratchEngine implements AutoCloseable {
             "--loose-skip-symbolic-links",
             "--max-allowed-packet=1G",
             "--skip-automatic-sp-privileges",
-            "--replicate-wild-ignore-table=mysql.%"); // which also skips statements about accounts
+            "--replicate-wild-ignore-table=mysql.%"); // This also skips account statements.
 
     private final Path directory;
     private final ManagedEngine engine;
     private final Set<Account> definers = ConcurrentHashMap.newKeySet();
 
     /**
-     * How scratch engines are run.
+     * The configuration for launching scratch engines.
      *
-     * @param cache holds the template of fresh data
+     * @param cache the directory that holds the template of an empty data directory
      */
     public record Program(EngineBinaries binaries, Path cache, DataSourceFactory connections) {}
 
@@ -70,7 +73,7 @@ public final class ScratchEngine implements AutoCloseable {
         this.engine = engine;
     }
 
-    /** Starts an empty, writable engine in a new folder of {@code parent}. */
+    /** Starts an empty, writable engine in a new subdirectory of {@code parent}. */
     public static ScratchEngine start(Program program, Path parent) throws IOException, InterruptedException {
         Path directory = Files.createDirectories(parent.resolve(secret().substring(0, 8)));
         List<String> options = new ArrayList<>(OPTIONS);
@@ -96,7 +99,7 @@ public final class ScratchEngine implements AutoCloseable {
         }
     }
 
-    /** Ends and deletes the engines that a killed operator has left in {@code parent}. */
+    /** Terminates and deletes the engines that a killed operator has left in {@code parent}. */
     public static void deleteLeftovers(Path parent) throws IOException, InterruptedException {
         if (Files.isDirectory(parent)) {
             try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent)) {
@@ -132,7 +135,7 @@ public final class ScratchEngine implements AutoCloseable {
         return engine.family();
     }
 
-    /** Makes an account with a random password and {@code privileges} on all databases but the system's. */
+    /** Creates an account with a random password and grants it {@code privileges} on all non-system databases. */
     public Credentials addAccount(String user, String privileges) {
         Credentials credentials = new Credentials(user, secret());
         Account account = new Account(user, LOOPBACK);
@@ -143,7 +146,10 @@ public final class ScratchEngine implements AutoCloseable {
         return credentials;
     }
 
-    /** Lets the views, triggers and routines of {@code account} work. */
+    /**
+     * Creates {@code account} as a locked user or a role, so that the views, triggers and routines that it defines can
+     * run.
+     */
     public void addDefiner(Account account) {
         if (!account.isInternal() && definers.add(account)) {
             execute(
@@ -154,7 +160,10 @@ public final class ScratchEngine implements AutoCloseable {
         }
     }
 
-    /** A grant on one database takes the place of a grant on a pattern, so a harmless one shields the system. */
+    /**
+     * Grants {@code privileges} on all non-system databases. A grant on a specific database overrides a grant on a
+     * pattern, so a harmless grant on each system database protects it.
+     */
     private void grant(Account account, String privileges) {
         execute(
                 "GRANT " + privileges + " ON `%`.* TO " + account.quoted(),
@@ -169,7 +178,7 @@ public final class ScratchEngine implements AutoCloseable {
         }
     }
 
-    /** Reads all tables. */
+    /** Computes the checksums of all tables by reading every row. */
     public List<TableChecksum> checksums(Workspace workspace) throws IOException {
         Schema schema = Schema.read(access().administration(), database -> true);
         List<TableChecksum> checksums = new ArrayList<>();
@@ -184,7 +193,8 @@ public final class ScratchEngine implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        boolean interrupted = Thread.interrupted(); // or the files would be deleted before the process has ended
+        // An interrupt would let the files be deleted before the process has exited.
+        boolean interrupted = Thread.interrupted();
         try {
             engine.close();
             Folders.delete(directory);

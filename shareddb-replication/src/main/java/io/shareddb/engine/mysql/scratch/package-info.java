@@ -1,6 +1,7 @@
 /**
- * Temporary engines that hold an earlier state. A {@link ScratchEngine} gets a dump from {@link DumpLoader} and the
- * transactions after it from {@link LogReplay}. Verification, restores and branches all use one.
+ * Temporary engines that hold an earlier state of the data. {@link DumpLoader} loads a dump into a
+ * {@link ScratchEngine}, and {@link LogReplay} applies the transactions that follow the dump. Backup verification,
+ * restores and branches all use scratch engines.
  */
 @NullMarked
 package io.shareddb.engine.mysql.scratch;

@@ -8,16 +8,16 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * What one {@code ALTER TABLE} leaves open for each engine to compute for itself: values of new columns, and the order
- * of rows. Immutable.
+ * A parsed {@code ALTER TABLE}, with the parts whose result could differ between engines: the values of new columns and
+ * the order of rows. Immutable.
  *
- * @param table the table's name as it stands in the text, with its database if that is named
- * @param database unquoted; empty for the session's
- * @param name of the table, unquoted
- * @param ignores the first of equal rows survives
- * @param waiting {@code WAIT n} or {@code NOWAIT}; empty for neither
- * @param items what is separated by commas; each column of {@code ADD (…)} is one
- * @param partitioning what follows them; empty for nothing
+ * @param table the table name as written, including the database if the statement names one
+ * @param database the unquoted database name; empty for the session's default database
+ * @param name the unquoted table name
+ * @param ignores whether the statement has {@code IGNORE}, which keeps only the first of duplicate rows
+ * @param waiting the {@code WAIT n} or {@code NOWAIT} clause; empty if there is none
+ * @param items the comma-separated changes; each column of {@code ADD (…)} is a separate item
+ * @param partitioning the partitioning clause after the items; empty if there is none
  */
 public record AlterTable(
         String table,
@@ -38,11 +38,11 @@ public record AlterTable(
     }
 
     /**
-     * One change.
+     * One change in the statement.
      *
-     * @param text without comments
-     * @param numbered the column that it makes {@code AUTO_INCREMENT}, as it stands in the text; empty for none
-     * @param column the one that it adds
+     * @param text the text of the change, without comments
+     * @param numbered the column that the change makes {@code AUTO_INCREMENT}, as written; empty if there is none
+     * @param column the column that the change adds, if any
      */
     public record Item(String text, String numbered, Optional<NewColumn> column) {
         public boolean numbers() {
@@ -54,20 +54,20 @@ public record AlterTable(
         return items.stream().flatMap(item -> item.column().stream()).toList();
     }
 
-    /** A new column numbers the rows. */
+    /** Returns whether the statement adds an {@code AUTO_INCREMENT} column. */
     public boolean addsNumbers() {
         return items.stream().anyMatch(item -> item.numbers() && item.column().isPresent());
     }
 
-    /** The result may depend on the order in which the engine reads the rows. */
+    /** Returns whether the result may depend on the order in which the engine reads the rows. */
     public boolean dependsOnOrder() {
         return ignores || items.stream().anyMatch(Item::numbers);
     }
 
     /**
-     * Engines that get it as text would not all do the same.
+     * Returns whether engines that execute the statement text could produce different results.
      *
-     * @param ordered all engines read the rows in one order, and count from one number
+     * @param ordered whether all engines read the rows in the same order and start numbering at the same value
      */
     public boolean leavesOpen(boolean ordered) {
         return !items.isEmpty()
@@ -75,7 +75,7 @@ public record AlterTable(
                         || columns().stream().anyMatch(column -> column.value().isOpen()));
     }
 
-    /** Empty if the statement that begins at {@code at} is no {@code ALTER TABLE}. */
+    /** Parses the statement that begins at token {@code at}, or returns empty if it is not an {@code ALTER TABLE}. */
     static Optional<AlterTable> parse(StatementTokens tokens, int at, boolean settings) {
         int keyword = skip(tokens, at + 1, "ONLINE", "IGNORE");
         if (!tokens.is(keyword, "TABLE")) {
@@ -118,7 +118,7 @@ public record AlterTable(
             items.add(added(tokens, name, to, conditional, settings));
         } else {
             boolean redefines = tokens.is(from, "MODIFY") || tokens.is(from, "CHANGE");
-            boolean renames = tokens.is(from, "CHANGE") // only a column that the table has already
+            boolean renames = tokens.is(from, "CHANGE") // A rename can only affect a column that already exists.
                     && !tokens.get(name).upper().equals(tokens.get(name + 1).upper());
             if ((redefines && !renames) || tokens.is(from, "ALTER")) {
                 DefaultExpression value = NewColumn.defaultIn(tokens, name, to, settings);
@@ -131,7 +131,10 @@ public record AlterTable(
         }
     }
 
-    /** A later item may give a new column its default. */
+    /**
+     * Returns {@code item} with the given default if it adds the column {@code name}. A later item of the same
+     * statement may set the default of a new column.
+     */
     private static Item withDefault(Item item, String name, DefaultExpression value) {
         return item.column()
                 .filter(column -> column.isCalled(name))
@@ -150,7 +153,10 @@ public record AlterTable(
                 Optional.of(NewColumn.parse(tokens, from, to, conditional, settings)));
     }
 
-    /** The type {@code SERIAL} and the attribute {@code SERIAL DEFAULT VALUE} imply {@code AUTO_INCREMENT}. */
+    /**
+     * Returns whether a column definition has {@code AUTO_INCREMENT}, which the type {@code SERIAL} and the attribute
+     * {@code SERIAL DEFAULT VALUE} also imply.
+     */
     private static boolean numbers(StatementTokens tokens, int type, int to) {
         int found = tokens.find(type, to, Set.of("AUTO_INCREMENT", "SERIAL"));
         return found < to && !tokens.is(found - 1, "AFTER");

@@ -3,28 +3,31 @@ package io.shareddb.engine.mysql.sql;
 import java.util.BitSet;
 
 /**
- * The character sets of clients, as far as they decide where a string ends: in some, the second byte of a character may
- * be that of a backslash or a quote. Engines take it for a part of the character.
+ * The client character sets, grouped by how they affect the end of a string literal. In some character sets, the second
+ * byte of a character can equal a backslash or a quote. Engines treat such a byte as part of the character.
  *
  * @see <a href="https://dev.mysql.com/doc/refman/en/charset-asian-sets.html">manual</a>
  */
 public enum ClientCharset {
-    /** No byte of a longer character looks like ASCII. */
+    /** Any character set in which no byte of a multibyte character is in the ASCII range. */
     PLAIN,
     BIG5,
     GBK,
-    /** {@code cp932} too. */
+    /** Covers both {@code sjis} and {@code cp932}. */
     SJIS,
     GB18030;
 
-    /** Added to a hidden byte. */
+    /** The offset that moves a trailing byte out of the ASCII range. */
     private static final int HIDDEN = 0x80;
 
-    /** Added to a marked byte; these characters are for private use, so none of them comes from a byte of its own. */
+    /**
+     * The offset that moves a trailing byte into the Unicode private use area, where it cannot be confused with an
+     * unmarked byte.
+     */
     private static final int MARKED = 0xf700;
 
     /**
-     * That of a session.
+     * Returns the character set of a session.
      *
      * @param name a value of {@code character_set_client}
      */
@@ -39,9 +42,9 @@ public enum ClientCharset {
     }
 
     /**
-     * That of a login.
+     * Returns the character set of a login.
      *
-     * @param id of a collation
+     * @param id the collation id
      */
     public static ClientCharset ofCollation(int id) {
         return switch (id) {
@@ -54,15 +57,17 @@ public enum ClientCharset {
     }
 
     /**
-     * The same text for reading its grammar: of characters of several bytes, none looks like ASCII.
+     * Returns a copy of {@code sql} for parsing, in which no byte of a multibyte character is in the ASCII range.
      *
-     * @param sql one character for each byte
+     * @param sql the text, with one character for each byte
      */
     public String hideTrailingBytes(String sql) {
         return withTrailingBytes(sql, HIDDEN);
     }
 
-    /** Works like {@link #hideTrailingBytes}, but returns a view of {@code sql} that takes one bit for each byte. */
+    /**
+     * Works like {@link #hideTrailingBytes}, but returns a view of {@code sql} that needs only one extra bit per byte.
+     */
     public CharSequence hideTrailingBytesInView(CharSequence sql) {
         if (this == PLAIN) {
             return sql;
@@ -95,12 +100,15 @@ public enum ClientCharset {
         }
     }
 
-    /** The same for a text that is to be changed: {@link #unmarkTrailingBytes} gives the characters back. */
+    /**
+     * Hides trailing bytes reversibly, for a text that will be rewritten. {@link #unmarkTrailingBytes} restores the
+     * original characters.
+     */
     public String markTrailingBytes(String sql) {
         return withTrailingBytes(sql, MARKED);
     }
 
-    /** Undoes {@link #markTrailingBytes} in whatever was made of the text. */
+    /** Reverses {@link #markTrailingBytes} in a marked text or in any text derived from it. */
     public static String unmarkTrailingBytes(String sql) {
         StringBuilder bytes = null;
         for (int i = 0; i < sql.length(); i++) {
@@ -131,7 +139,10 @@ public enum ClientCharset {
         return hidden == null ? sql : hidden.toString();
     }
 
-    /** Bytes of the character there; 1 where the engine would not take it for a longer one. */
+    /**
+     * Returns the length in bytes of the character at {@code at}, or 1 if the engine would not read it as a multibyte
+     * character.
+     */
     private int lengthAt(CharSequence sql, int at) {
         char first = sql.charAt(at);
         if (first < 0x81 || at + 1 >= sql.length()) {
@@ -147,7 +158,7 @@ public enum ClientCharset {
         return two ? 2 : four ? 4 : 1;
     }
 
-    /** Tells whether two bytes, each 0 to 255, are one character. */
+    /** Returns whether two bytes, each from 0 to 255, form one character. */
     public boolean isPair(int first, int second) {
         return first >= 0x81
                 && switch (this) {

@@ -8,7 +8,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What stands behind {@code DEFAULT}, cut into parts by where their values come from. Immutable. */
+/**
+ * The expression after {@code DEFAULT}, split into parts that are classified by the source of their values. Immutable.
+ */
 public record DefaultExpression(List<Part> parts) {
     static final DefaultExpression NULL = new DefaultExpression(List.of(new Part(Source.TEXT, "NULL", "")));
 
@@ -19,26 +21,29 @@ public record DefaultExpression(List<Part> parts) {
     private static final Set<String> BY_ROW = Set.of(
             "UUID", "UUID_V4", "UUID_V7", "UUIDV4", "UUIDV7", "UUID_SHORT", "SYS_GUID", "RANDOM_BYTES", "ENCRYPT");
 
-    /** Where the value of a part comes from. */
+    /** The source of a part's value. */
     public enum Source {
-        /** Literals, operators, and functions that give the same on every engine. */
+        /** A literal, an operator, or a function that returns the same value on every engine. */
         TEXT,
-        /** Perhaps a column of the row. */
+        /** A name that may refer to a column of the row. */
         NAME,
-        /** The session or its engine, the same for all rows: a variable, who asks, the clock. */
+        /**
+         * A value from the session or its engine that is the same for all rows, such as a variable, the user or the
+         * clock.
+         */
         SESSION,
-        /** {@code RAND()}, which the engine computes once, or for each row if it copies the table. */
+        /** {@code RAND()}, which the engine evaluates once, or once per row if it copies the table. */
         RANDOM,
-        /** What only the leader's session can compute, for each row. */
+        /** A per-row value that only the leader's session can compute. */
         ROW,
         SEQUENCE
     }
 
     /**
-     * One token, or one call.
+     * One token or one function call.
      *
-     * @param text as in the statement, with the space before it
-     * @param name unquoted and in upper case for a {@link Source#NAME}; as in the statement for a sequence
+     * @param text the text as written, including the preceding space
+     * @param name for a {@link Source#NAME}, the unquoted name in upper case; for a sequence, its name as written
      */
     public record Part(Source source, String text, String name) {}
 
@@ -50,12 +55,15 @@ public record DefaultExpression(List<Part> parts) {
         return parts.stream().anyMatch(part -> part.source() == source);
     }
 
-    /** Another engine would compute another value. */
+    /** Returns whether another engine could compute a different value. */
     public boolean isOpen() {
         return parts.stream().anyMatch(part -> part.source() != Source.TEXT && part.source() != Source.NAME);
     }
 
-    /** A regular expression that finds what makes one {@linkplain #isOpen open}, in a text without strings. */
+    /**
+     * Returns a regular expression that finds {@linkplain #isOpen nondeterministic} parts in a text without string
+     * literals.
+     */
     static String pattern() {
         return "@|\\b(VALUE\\s+FOR|" + String.join("|", new TreeSet<>(WITHOUT_BRACKETS)) + ")\\b|\\b(RAND|"
                 + Stream.of(OF_SESSION, OF_SEQUENCE, BY_ROW)
@@ -65,7 +73,11 @@ public record DefaultExpression(List<Part> parts) {
                 + ")\\s*[(]";
     }
 
-    /** @param settings whether settings of the session may differ from those of other engines */
+    /**
+     * Parses the tokens from {@code from} (inclusive) to {@code to} (exclusive).
+     *
+     * @param settings whether the session's settings may differ from those of other engines
+     */
     static DefaultExpression parse(StatementTokens tokens, int from, int to, boolean settings) {
         List<Part> parts = new ArrayList<>();
         String code = tokens.code(from, to);

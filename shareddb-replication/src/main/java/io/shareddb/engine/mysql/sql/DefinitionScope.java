@@ -5,9 +5,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * What one logged statement defines, as far as engines could come to different results.
+ * The objects that a logged DDL statement affects and that could differ between engines afterwards.
  *
- * @param tables their {@linkplain NameKey keys}; may include names that are no tables
+ * @param tables the {@linkplain NameKey keys} of the affected tables; may include names that are not tables
  */
 public record DefinitionScope(Kind kind, List<String> tables) {
     private static final Set<String> OBJECTS = Set.of(
@@ -27,16 +27,16 @@ public record DefinitionScope(Kind kind, List<String> tables) {
     private static final Set<String> VERBS = Set.of("CREATE", "ALTER", "RENAME");
     private static final Set<String> BEFORE_TABLE = Set.of("TABLE", "TABLES", "EXISTS", "RENAME", "TO", "AS");
 
-    /** What may differ. */
+    /** The kind of state that may differ between engines. */
     public enum Kind {
         NOTHING,
         ACCOUNTS,
         DATABASES,
-        /** The definitions of tables. */
+        /** Table definitions may differ. */
         TABLES,
-        /** Their rows as well. */
+        /** Table definitions and rows may differ. */
         ROWS,
-        /** Whatever differed in one of the tables may now differ in another. */
+        /** Tables were renamed, so an existing difference in one table may now appear in another. */
         NAMES
     }
 
@@ -44,7 +44,7 @@ public record DefinitionScope(Kind kind, List<String> tables) {
         tables = List.copyOf(tables);
     }
 
-    /** Of {@code sql}, which ran in {@code database}. */
+    /** Returns the scope of {@code sql}, which ran with {@code database} as its default database. */
     public static DefinitionScope of(String database, String sql) {
         StatementTokens tokens = new StatementTokens(sql, true).unlimited();
         int at = tokens.is(1, "STATEMENT") ? find(tokens, 0, Set.of("FOR")) + 1 : 0;
@@ -80,7 +80,10 @@ public record DefinitionScope(Kind kind, List<String> tables) {
                 verb.equals("CREATE") || computesNothing(tokens, change) ? Kind.TABLES : Kind.ROWS, tables);
     }
 
-    /** Dumps and nightly jobs do this to large tables. */
+    /**
+     * Returns whether the change only toggles keys, or adds, drops or truncates a partition. Such a change computes no
+     * values, and dumps and nightly jobs apply it to large tables.
+     */
     private static boolean computesNothing(StatementTokens tokens, int change) {
         return (tokens.is(change + 1, "KEYS") && tokens.isEnd(change + 2))
                 || (tokens.is(change + 1, "PARTITION") && isAmong(tokens, change, Set.of("ADD", "DROP", "TRUNCATE")));

@@ -6,12 +6,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session variable that shapes definitions, or the values that they compute, and that a query event does not carry.
- * Appliers have its global value. Not every engine knows each of them.
+ * A session variable that affects DDL or the values that DDL computes, but is not recorded in a query event. Appliers
+ * therefore use its global value. Not every engine supports every variable.
  */
 public enum DefinitionSetting {
     BLOCK_ENCRYPTION_MODE("\\bAES_(EN|DE)CRYPT\\b"),
-    /** Appliers check a new constraint whatever the event says. */
+    /** Appliers check a new constraint regardless of the value in the event. */
     CHECK_CONSTRAINT_CHECKS,
     DEFAULT_REGEX_FLAGS("\\b(REGEXP|RLIKE)"),
     DEFAULT_WEEK_FORMAT("\\bWEEK\\s*([(](?![^(),]*,)|FROM\\b)"),
@@ -34,22 +34,25 @@ public enum DefinitionSetting {
         this.use = Pattern.compile(use, Pattern.CASE_INSENSITIVE);
     }
 
-    /** The variable's name in lower case. */
+    /** Returns the variable's name in lower case. */
     public String variable() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** A regular expression for what depends on it in a definition; empty if the text does not show that. */
+    /**
+     * Returns a regular expression for the DDL constructs that depend on this variable, or empty if the dependency is
+     * not visible in the text.
+     */
     public Optional<String> use() {
         return Optional.ofNullable(use).map(Pattern::pattern);
     }
 
-    /** Whether {@code code}, a text without strings and comments, depends on it. */
+    /** Returns whether {@code code}, a text without strings and comments, depends on this variable. */
     public boolean shapes(String code) {
         return use != null && use.matcher(code).find();
     }
 
-    /** An SQL condition: the session has the value that appliers have. */
+    /** Returns an SQL condition that is true if the session value equals the global value, which appliers use. */
     public String isGlobal() {
         return "@@" + variable() + "<=>@@GLOBAL." + variable();
     }

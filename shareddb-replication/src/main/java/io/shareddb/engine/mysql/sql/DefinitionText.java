@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Finds the statements in a text that define tables, databases or accounts. Stateless. */
+/** Finds the DDL statements for tables, databases and accounts in an SQL text. Stateless. */
 public final class DefinitionText {
     private static final HintScanner HINTS =
             new HintScanner(List.of("create", "alter", "rename", "prepare", "immediate"));
@@ -21,34 +21,34 @@ public final class DefinitionText {
 
     private static final Pattern COPIES_QUERY = Pattern.compile("(?i)^CREATE (OR REPLACE )?TABLE .* SELECT ");
 
-    /** Between a verb and its object may stand a definer and some options. */
+    /** The maximum distance from a verb to its object type. A definer and some options may appear between them. */
     private static final int MAX_HEADER_TOKENS = 24;
 
-    /** Tells a definition that {@link #onlyIf} has wrapped. */
+    /** The alias that identifies a statement wrapped by {@link #onlyIf}. */
     private static final String CHECKED = "SHAREDDB_CHECKED";
 
     private static final int MAX_ALTER_CHARS = 1 << 20;
 
     private DefinitionText() {}
 
-    /** Where a definition stands, which decides what can be known before it runs. */
+    /** The position of a DDL statement in its text, which determines how much can be known before it runs. */
     public enum Placement {
-        /** The session and the tables are as they are now. */
+        /** The first statement, which sees the current state of the session and the tables. */
         FIRST,
-        /** Statements before it in the same text may change them. */
+        /** A later statement. Earlier statements in the same text may change the session or the tables. */
         LATER,
-        /** In a routine, an event or a compound statement. */
+        /** A statement inside a routine, an event or a compound statement. */
         NESTED
     }
 
     /**
-     * One statement. Places are those of characters in the text.
+     * One DDL statement. All positions are character offsets in the text.
      *
-     * @param alter what it leaves open; empty if it is no {@code ALTER TABLE}
-     * @param renames of {@code RENAME TABLE}
-     * @param settings of {@code SET STATEMENT}; empty if it has none
-     * @param head where the definition itself begins, behind the settings
-     * @param code from there on, without strings and comments
+     * @param alter the parsed statement if it is an {@code ALTER TABLE}, otherwise empty
+     * @param renames the renames of a {@code RENAME TABLE}
+     * @param settings the assignments of a {@code SET STATEMENT} prefix; empty if there is none
+     * @param head the offset at which the DDL itself begins, after the settings
+     * @param code the text from {@code head} on, without strings and comments
      */
     public record Definition(
             int begin,
@@ -63,38 +63,46 @@ public final class DefinitionText {
             renames = List.copyOf(renames);
         }
 
-        /** {@code CREATE TABLE … SELECT}, which the binlog has as a finished definition and its rows. */
+        /**
+         * Returns whether this is {@code CREATE TABLE … SELECT}, which the binlog records as a complete table
+         * definition followed by rows.
+         */
         public boolean copiesQuery() {
             return COPIES_QUERY.matcher(code).find();
         }
     }
 
     /**
-     * One table of {@code RENAME TABLE}.
+     * One rename in a {@code RENAME TABLE} statement.
      *
-     * @param from as it stands in the text
-     * @param to as it stands in the text
-     * @param database of {@code from}, unquoted; empty for the session's
-     * @param name of {@code from}, unquoted
-     * @param temporary the session has a temporary table of that name, or the same text has made one
+     * @param from the old name as written
+     * @param to the new name as written
+     * @param database the unquoted database of {@code from}; empty for the session's default database
+     * @param name the unquoted table name of {@code from}
+     * @param temporary whether the session has a temporary table of that name, or the same text has created one
      */
     public record Rename(String from, String to, String database, String name, boolean temporary) {}
 
-    /** Cheap; false for what surely defines nothing. */
+    /** Performs a cheap check that returns false only if {@code sql} certainly contains no DDL. */
     public static boolean mayDefine(CharSequence sql) {
         return HINTS.occursIn(sql) && VERBS.matcher(sql).find();
     }
 
-    /** As {@link #of(String, boolean, boolean, Predicate)} for a session that has changed nothing. */
+    /**
+     * Calls {@link #of(String, boolean, boolean, Predicate)} for a session with default settings and no temporary
+     * tables.
+     */
     public static List<Definition> of(String sql, boolean backslashEscapes) {
         return of(sql, backslashEscapes, false, name -> false);
     }
 
     /**
-     * In order, also those in the bodies of routines. Leaves out what creates or alters temporary tables.
+     * Returns the DDL statements in order, including those in routine bodies. Omits statements that create or alter
+     * temporary tables.
      *
-     * @param settings whether settings of the session that shape values differ from those of other engines
-     * @param isTemporary whether the session has such a table; gets {@code NAME} or {@code DATABASE.NAME}, unquoted
+     * @param settings whether session settings that affect values differ from those of other engines
+     * @param isTemporary tests whether the session has a temporary table, given its unquoted {@code NAME} or
+     *     {@code DATABASE.NAME}
      */
     public static List<Definition> of(
             String sql, boolean backslashEscapes, boolean settings, Predicate<String> isTemporary) {
@@ -143,7 +151,10 @@ public final class DefinitionText {
                 tokens.code(head, end));
     }
 
-    /** The first word of the definition between {@code from} and the next semicolon; -1 if there is none. */
+    /**
+     * Returns the index of the first token of the DDL between {@code from} and the next semicolon, or -1 if there is
+     * none.
+     */
     private static int head(StatementTokens tokens, int from) {
         for (int at = from; !tokens.isEnd(at); at++) {
             if (tokens.is(at, "SHOW") || tokens.is(at, "GRANT") || tokens.is(at, "REVOKE") || tokens.is(at, CHECKED)) {
@@ -156,7 +167,10 @@ public final class DefinitionText {
         return -1;
     }
 
-    /** What the statement at {@code verb} creates, alters or renames; empty if none such begins there. */
+    /**
+     * Returns the type of object that the statement at {@code verb} creates, alters or renames, or an empty string if
+     * no such statement begins there.
+     */
     private static String objectKind(StatementTokens tokens, int verb) {
         boolean defines = tokens.is(verb, "CREATE")
                 || tokens.is(verb, "ALTER")
@@ -180,7 +194,10 @@ public final class DefinitionText {
                 || (tokens.is(at, "BEGIN") && !tokens.isEnd(at + 1) && !tokens.is(at + 1, "WORK"));
     }
 
-    /** A body reaches to the last {@code END} before the next routine. One without any is a single statement. */
+    /**
+     * Returns the end of a body, which extends to the last {@code END} before the next routine. A body without
+     * {@code END} is a single statement.
+     */
     private static int endOfBody(StatementTokens tokens, int from) {
         int end = tokens.endOfStatement(from);
         for (int at = end + 1; at < tokens.size(); at = tokens.endOfStatement(at) + 1) {
@@ -195,15 +212,18 @@ public final class DefinitionText {
         return end;
     }
 
-    /** A compound statement that executes {@code definition} if {@code condition} holds. {@link #of} passes it over. */
+    /**
+     * Returns a compound statement that executes {@code definition} if {@code condition} is true, and {@code otherwise}
+     * if it is not. {@link #of} skips the wrapped DDL.
+     */
     public static String onlyIf(String condition, String definition, String otherwise) {
         return "IF (SELECT " + condition + " AS " + CHECKED.toLowerCase(Locale.ROOT) + ") THEN " + definition
                 + "; ELSE " + otherwise + "; END IF";
     }
 
     /**
-     * {@code sql} with {@code charset} wherever a character set or collation is called {@code utf8}, which stands for
-     * either.
+     * Replaces the ambiguous name {@code utf8} with {@code charset} in all character set and collation names in
+     * {@code sql}.
      */
     public static String withUtf8As(String charset, String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
@@ -228,16 +248,19 @@ public final class DefinitionText {
     }
 
     /**
-     * The text of {@code PREPARE} or {@code EXECUTE IMMEDIATE}.
+     * The statement source of {@code PREPARE} or {@code EXECUTE IMMEDIATE}, which is a string literal or an expression.
      *
-     * @param begin of the string or expression
-     * @param end of the string or expression
-     * @param expression as it stands in the text; empty for a string
-     * @param text of the string; empty for an expression
+     * @param begin the offset at which the source begins
+     * @param end the offset after the source
+     * @param expression the expression as written; empty for a string literal
+     * @param text the value of the string literal; empty for an expression
      */
     public record Prepared(int begin, int end, String expression, String text) {}
 
-    /** Empty unless {@code sql} begins with such a statement, and its text can be asked for without any effect. */
+    /**
+     * Returns the source of the {@code PREPARE} or {@code EXECUTE IMMEDIATE} that {@code sql} begins with. Returns
+     * empty if there is no such statement, or if evaluating the source could have side effects.
+     */
     public static Optional<Prepared> prepared(String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
         int from = DynamicSql.source(tokens, 0);
@@ -261,8 +284,9 @@ public final class DefinitionText {
     }
 
     /**
-     * Tells whether an {@code ALTER TABLE} in {@code sql} adds computed values or numbers, or chooses among rows. The
-     * text may have any length; an {@code ALTER TABLE} that has more than 1 MB by itself counts as open.
+     * Returns whether an {@code ALTER TABLE} in {@code sql} is nondeterministic: it adds computed or auto-increment
+     * values, or discards duplicate rows. The text may have any length, but a single {@code ALTER TABLE} of more than 1
+     * MB always counts as nondeterministic.
      */
     public static boolean hasOpenAlter(CharSequence sql, boolean backslashEscapes) {
         if (!HINTS.occursIn(sql)) {
@@ -277,7 +301,9 @@ public final class DefinitionText {
         return false;
     }
 
-    /** Reads the statement whose {@code ALTER} is the present token. */
+    /**
+     * Reads the statement that starts at the current {@code ALTER} token and returns whether it is nondeterministic.
+     */
     private static boolean isOpenAlter(CharSequence sql, SqlTokens tokens, boolean backslashEscapes) {
         int begin = tokens.begin();
         do {

@@ -9,24 +9,25 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lets a dump of a whole server be loaded although it holds what is the cluster's own: the engine's place in the
- * history, the operator's account. Of what {@link RuleBasedStatementPolicy} refuses, statements in the form that
- * {@code mariadb-dump} and {@code mysqldump} give them are replaced by one that changes nothing and leaves a warning.
- * Stateless.
+ * Allows a full server dump to be loaded even though it contains state that the cluster manages, such as the
+ * replication position and the operator's account. Stateless.
+ *
+ * <p>{@link RuleBasedStatementPolicy} refuses statements on that state. If such a statement has the form that
+ * {@code mariadb-dump} or {@code mysqldump} writes, this class replaces it with a statement that only raises a warning.
  */
 final class DumpStatements {
     private static final String OPERATOR = EngineAccess.OPERATOR.toUpperCase(Locale.ROOT);
     private static final String SYSTEM_DATABASE = "MYSQL";
-    private static final int MAX_MESSAGE = 128; // of MySQL's SIGNAL
+    private static final int MAX_MESSAGE = 128; // MySQL's limit for the message of SIGNAL.
     private static final int MAX_SHOWN = 60;
 
-    /** Their bodies hold semicolons. */
+    /** Keywords that introduce a body, which may contain semicolons. */
     private static final Set<String> PROGRAMS = Set.of("PROCEDURE", "FUNCTION", "TRIGGER", "EVENT", "PACKAGE", "BEGIN");
 
     private static final Set<String> BEFORE_TABLE =
             Set.of("TABLE", "TABLES", "INTO", "IF", "NOT", "EXISTS", "IGNORE", "LOW_PRIORITY", "DELAYED");
 
-    /** As the dump programs write them. */
+    /** The {@code SET} statements to skip, exactly as the dump programs write them. */
     private static final Set<String> SETTINGS = Set.of(
             "SET @@SESSION.SQL_LOG_BIN= 0",
             "SET @@SESSION.SQL_LOG_BIN = @MYSQLDUMP_TEMP_LOG_BIN",
@@ -34,17 +35,21 @@ final class DumpStatements {
 
     private final Set<String> tables;
 
-    /** @param tables of the database {@code mysql} that are the cluster's own, in upper case */
+    /**
+     * Creates the rewriter.
+     *
+     * @param tables the upper-case names of the tables in the database {@code mysql} that the cluster manages
+     */
     DumpStatements(Set<String> tables) {
         this.tables = tables;
     }
 
     /**
-     * The text without what is passed over.
+     * Replaces the statements in {@code sql} that must be skipped.
      *
-     * @param sql one or several statements
-     * @param database the session's default one
-     * @return empty if nothing is
+     * @param sql one or more statements
+     * @param database the session's default database
+     * @return the rewritten text, or empty if nothing was replaced
      */
     Optional<String> passOver(String sql, boolean backslashEscapes, String database) {
         Deque<Piece> pieces = new ArrayDeque<>();
@@ -54,7 +59,7 @@ final class DumpStatements {
             tokens.returnTo(from);
             int to = end(tokens, sql.length());
             if (to < 0) {
-                break; // what follows is one program
+                break; // The rest of the text is one stored program.
             }
             int start = from;
             String text = sql.substring(start, to);
@@ -66,7 +71,7 @@ final class DumpStatements {
             return Optional.empty();
         }
         StringBuilder rest = new StringBuilder(sql);
-        for (Piece piece : pieces) { // the last one first
+        for (Piece piece : pieces) { // Replace from last to first, so that the offsets stay valid.
             rest.replace(piece.from(), piece.from() + piece.length(), piece.with());
         }
         return Optional.of(rest.toString());
@@ -74,7 +79,7 @@ final class DumpStatements {
 
     private record Piece(int from, int length, String with) {}
 
-    /** Where the statement ends that begins here; -1 for a program. */
+    /** Returns the end offset of the next statement, or -1 if that statement is a stored program. */
     private static int end(SqlTokens tokens, int length) {
         tokens.advance();
         boolean mayBeProgram = tokens.is("CREATE") || tokens.is("BEGIN") || tokens.is("ALTER");
@@ -101,7 +106,8 @@ final class DumpStatements {
                     case "INSERT", "REPLACE" -> isOwnTable(tokens, database);
                     case "GRANT" -> isOperator(text, first, tokens);
                     case "SET" -> isSetting(text) || isOperator(text, first, tokens);
-                    case "INSTALL" -> text.contains("`  SONAME '"); // with two blanks it is mariadb-dump's
+                    // The two spaces identify the output of mariadb-dump.
+                    case "INSTALL" -> text.contains("`  SONAME '");
                     default -> false;
                 };
         if (own) {
@@ -112,7 +118,7 @@ final class DumpStatements {
                 : Optional.empty();
     }
 
-    /** {@code DROP DATABASE [IF EXISTS] mysql}. */
+    /** Returns whether the current statement is {@code DROP DATABASE [IF EXISTS] mysql}. */
     static boolean isSystemDatabase(SqlTokens tokens) {
         int mark = tokens.mark();
         boolean drops = tokens.is("DROP");
@@ -128,7 +134,10 @@ final class DumpStatements {
         return found;
     }
 
-    /** {@code FLUSH {LOCAL | NO_WRITE_TO_BINLOG} PRIVILEGES}, which would count on one node only. */
+    /**
+     * Returns whether the current statement is {@code FLUSH {LOCAL | NO_WRITE_TO_BINLOG} PRIVILEGES}, which would
+     * affect only one node.
+     */
     static boolean isFlushOfPrivileges(SqlTokens tokens) {
         int mark = tokens.mark();
         tokens.advance();
@@ -139,7 +148,7 @@ final class DumpStatements {
         return found;
     }
 
-    /** The first table that the statement names is one of the cluster's, and the only one. */
+    /** Returns whether the statement targets exactly one table and the cluster manages that table. */
     private boolean isOwnTable(SqlTokens tokens, String database) {
         int mark = tokens.mark();
         do {
@@ -159,7 +168,10 @@ final class DumpStatements {
         return alone && in.equalsIgnoreCase(SYSTEM_DATABASE) && tables.contains(name);
     }
 
-    /** The operator's account and no other one is made, dropped if it is there, or given rights and roles. */
+    /**
+     * Returns whether the statement affects only the operator's account, by creating it, dropping it with {@code IF
+     * EXISTS}, or giving it privileges or roles.
+     */
     private static boolean isOperator(String text, String first, SqlTokens tokens) {
         int mark = tokens.mark();
         boolean named = false;

@@ -7,15 +7,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the texts of {@code PREPARE} and {@code EXECUTE IMMEDIATE} that may turn out to alter a table. Stateless. */
+/**
+ * Finds the sources of {@code PREPARE} and {@code EXECUTE IMMEDIATE} statements that may alter a table at run time.
+ * Stateless.
+ */
 public final class DynamicSql {
-    /** A regular expression for strings, quoted names and comments that are not executed. */
+    /** A regular expression that matches strings, quoted names and non-executable comments. */
     public static final String QUOTED =
             "(?s)(['\"])(?:\\\\.|(?!\\1).)*+\\1|`[^`]*`|/[*](?!M?!).*?[*]/|(?:[#]|--\\s)[^\\n]*";
 
     /**
-     * A regular expression for an {@code ALTER TABLE} that {@linkplain AlterTable#leavesOpen leaves something open},
-     * once a word stands in place of all that is {@link #QUOTED}.
+     * A regular expression that matches a {@linkplain AlterTable#leavesOpen nondeterministic} {@code ALTER TABLE}. Each
+     * match of {@link #QUOTED} must first be replaced with a word.
      */
     public static final String OPEN_ALTER = "(?is)ALTER\\s+(ONLINE\\s+)?(IGNORE\\s|.*\\bADD\\b("
             + "(\\s+(COLUMN|IF|NOT|EXISTS)\\b)*+\\s+\\S+\\s+SERIAL\\b(?!\\s*[(])"
@@ -28,13 +31,13 @@ public final class DynamicSql {
     private DynamicSql() {}
 
     /**
-     * Where an expression stands that yields a statement. Places are those of characters in the text.
+     * The location of an expression that yields a statement, as character offsets in the text.
      *
-     * @param literal the statement, if the expression is one string
+     * @param literal the statement, if the expression is a single string literal
      */
     public record Source(int begin, int end, Optional<String> literal) {}
 
-    /** In order, also those in bodies of routines. Leaves out what the text itself shows to be harmless. */
+    /** Returns the sources in order, including those in routine bodies. Omits sources that are evidently harmless. */
     public static List<Source> unknownSources(String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
         List<Source> found = new ArrayList<>();
@@ -57,7 +60,10 @@ public final class DynamicSql {
         return found;
     }
 
-    /** The first token of the expression if such a statement begins at {@code at}; else -1. */
+    /**
+     * Returns the index of the source expression if {@code PREPARE} or {@code EXECUTE IMMEDIATE} begins at {@code at},
+     * otherwise -1.
+     */
     static int source(StatementTokens tokens, int at) {
         boolean immediate = tokens.is(at, "EXECUTE") && tokens.is(at + 1, "IMMEDIATE");
         boolean prepare = tokens.is(at, "PREPARE") && tokens.is(at + 2, "FROM");
@@ -67,7 +73,7 @@ public final class DynamicSql {
         return immediate ? at + 2 : at + 3;
     }
 
-    /** The token behind the expression that begins at {@code from}. */
+    /** Returns the index of the token after the expression that begins at {@code from}. */
     static int endOfSource(StatementTokens tokens, int from) {
         int at = from;
         while (!tokens.isEnd(at) && !tokens.is(at, "USING")) {
@@ -86,7 +92,10 @@ public final class DynamicSql {
         return isJustSetToOtherStatement(tokens, at, tokens.text(from, to));
     }
 
-    /** The statement before {@code at} is like {@code SET variable = CONCAT('SELECT ', …)}. */
+    /**
+     * Returns whether the statement before {@code at} assigns a harmless statement to the variable, as in {@code SET
+     * variable = CONCAT('SELECT ', …)}.
+     */
     private static boolean isJustSetToOtherStatement(StatementTokens tokens, int at, String variable) {
         for (int set = at - 2; set >= 0 && !tokens.isEnd(set); set--) {
             if (tokens.is(set, "SET") && tokens.text(set + 1, set + 2).equalsIgnoreCase(variable)) {

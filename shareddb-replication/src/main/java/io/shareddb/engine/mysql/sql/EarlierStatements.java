@@ -5,8 +5,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What the statements of a text may have changed before a later one runs. Reads the text once, and errs on the side of
- * too much. Names are unquoted, in any letter case. One thread.
+ * Tracks the variables, tables and columns that the earlier statements of a text may change before a later statement
+ * runs. The text is read once, and the answers may include false positives. Names are unquoted and case-insensitive.
+ * Not thread-safe.
  */
 public final class EarlierStatements {
     private static final Set<String> BEFORE_COLUMNS = Set.of("ADD", "CHANGE", "COLUMN", "TO");
@@ -22,7 +23,7 @@ public final class EarlierStatements {
         tokens = new StatementTokens(sql, backslashEscapes);
     }
 
-    /** Takes in the statements that begin before the character at {@code place}. */
+    /** Processes the statements that begin before the character offset {@code place}. */
     public void readUpTo(int place) {
         while (next < tokens.size() && tokens.get(next).begin() < place) {
             int end = tokens.endOfStatement(next);
@@ -58,7 +59,10 @@ public final class EarlierStatements {
         return variables.contains(variable);
     }
 
-    /** The name may stand for another table than now, or for none now. */
+    /**
+     * Returns whether {@code name} may refer to a different table than it does now, or to a table that does not exist
+     * yet.
+     */
     public boolean mayReplaceTable(String name) {
         return otherDatabase || tables.contains(name);
     }

@@ -6,7 +6,10 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/** Rewrites those {@code GRANT} and {@code REVOKE} statements that MariaDB logs wrongly (seen with 11.4.5). Stateless. */
+/**
+ * Rewrites the {@code GRANT} and {@code REVOKE} statements that MariaDB logs incorrectly (observed with 11.4.5).
+ * Stateless.
+ */
 public final class Grants {
     private static final HintScanner HINTS = new HintScanner(List.of("grant", "revoke"));
     private static final Pattern VERBS = Pattern.compile("(?i)(?<![a-z_])(?:grant|revoke)\\b");
@@ -22,15 +25,15 @@ public final class Grants {
 
     private Grants() {}
 
-    /** Cheap; false for a text that surely stays as it is. */
+    /** Performs a cheap check that returns false only if {@code sql} certainly needs no rewriting. */
     public static boolean mayBeIn(CharSequence sql) {
         return HINTS.occursIn(sql) && VERBS.matcher(sql).find();
     }
 
     /**
-     * {@code sql} with statements that are logged truly.
+     * Rewrites {@code sql} into statements that the engine logs correctly.
      *
-     * @param literal makes a string literal of a text
+     * @param literal converts a text to a string literal
      */
     public static String rewrite(String sql, boolean backslashEscapes, UnaryOperator<String> literal) {
         String possible = withoutMisplacedPrivileges(sql, backslashEscapes);
@@ -38,8 +41,8 @@ public final class Grants {
     }
 
     /**
-     * {@code sql} with the engine's error in place of each grant of a global privilege on a database. The engine
-     * creates or changes the account before it notices, and logs nothing.
+     * Replaces each grant of a global privilege on a database with a statement that raises the engine's error. The
+     * engine would otherwise create or change the account before it detects the error, and would log nothing.
      */
     private static String withoutMisplacedPrivileges(String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
@@ -62,8 +65,8 @@ public final class Grants {
     }
 
     /**
-     * {@code sql} with one statement for each account. One that fails for its second account has changed the first, and
-     * is not logged.
+     * Splits each statement into one statement per account. A statement that fails for its second account has already
+     * changed the first account, but is not logged.
      */
     private static String oneByOne(String sql, boolean backslashEscapes) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);
@@ -95,9 +98,9 @@ public final class Grants {
     }
 
     /**
-     * Spells out {@code CURRENT_USER} and {@code CURRENT_ROLE} where roles are granted or revoked, by dynamic SQL. Such a
-     * statement is logged without who executed it, so appliers stop, or give the role to a new anonymous account without
-     * a password. {@code mariadb-dump --system=users} writes one.
+     * Uses dynamic SQL to expand {@code CURRENT_USER} and {@code CURRENT_ROLE} in statements that grant or revoke
+     * roles. The engine logs such a statement without the executing user, so appliers either stop or grant the role to
+     * a new anonymous account without a password. {@code mariadb-dump --system=users} writes such a statement.
      */
     private static String withNames(String sql, boolean backslashEscapes, UnaryOperator<String> literal) {
         StatementTokens tokens = new StatementTokens(sql, backslashEscapes);

@@ -2,12 +2,16 @@ package io.shareddb.engine.mysql.sql;
 
 import java.util.List;
 
-/** Tells quickly that none of some words occurs in a text, in whatever letter case. Immutable. */
+/** Checks quickly whether a text contains any of a fixed set of words, ignoring case. Immutable. */
 public final class HintScanner {
-    private final boolean[] pairs = new boolean[1 << 14]; // by the first two characters, 7 bits each
+    private final boolean[] pairs = new boolean[1 << 14]; // Indexed by the first two characters of a word, 7 bits each.
     private final List<String> words;
 
-    /** @param words in lower case, ASCII, of two characters at least */
+    /**
+     * Creates a scanner.
+     *
+     * @param words lower-case ASCII words of at least two characters
+     */
     public HintScanner(List<String> words) {
         this.words = List.copyOf(words);
         for (String word : words) {
@@ -15,7 +19,7 @@ public final class HintScanner {
         }
     }
 
-    /** Tells whether {@code text} contains one of the words. */
+    /** Returns whether {@code text} contains one of the words. */
     public boolean occursIn(CharSequence text) {
         int length = text.length();
         int before = 0;

@@ -4,15 +4,15 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A statement that a binlog holds as text.
+ * A statement that the binlog stores as text.
  *
- * @param database current when it ran; empty for none
+ * @param database the default database when the statement ran; empty if there was none
  */
 public record LoggedSql(String database, String text) {
     private static final Set<String> SYSTEM_DATABASES = Set.of("mysql", "shareddb");
     private static final Set<String> BEFORE_PASSWORD = Set.of("IDENTIFIED", "PASSWORD", "CONNECTION");
 
-    /** What a statement is about. */
+    /** The category of a statement. */
     public enum Subject {
         /** {@code BEGIN} and {@code COMMIT}. */
         BOUNDARY,
@@ -20,29 +20,35 @@ public record LoggedSql(String database, String text) {
         SAVEPOINT,
         /** A step of an XA transaction. */
         XA,
-        /** Accounts, roles, privileges and logins at other servers. It may hold a password. */
+        /** Accounts, roles, privileges and credentials for other servers. The statement may contain a password. */
         ACCOUNTS,
         /** An object in a system database. */
         SYSTEM,
-        /** A whole database of an application. */
+        /** An application database as a whole. */
         DATABASE,
-        /** Anything else, mostly the definition of a table. */
+        /** Any other statement, usually table DDL. */
         OTHER
     }
 
-    /** Whether {@code database} belongs to the engine or the cluster, which keep password hashes and secrets there. */
+    /**
+     * Returns whether {@code database} belongs to the engine or the cluster, which store password hashes and secrets
+     * there.
+     */
     public static boolean isSystem(String database) {
         return SYSTEM_DATABASES.contains(database);
     }
 
-    /** Judged by the first object that it names. Text without a statement counts as {@link Subject#ACCOUNTS}. */
+    /**
+     * Classifies the statement by the first object that it names. A text without a statement counts as
+     * {@link Subject#ACCOUNTS}.
+     */
     public Subject subject() {
         SqlTokens tokens = new SqlTokens(text, true);
         tokens.advance();
         while (tokens.is("SET")) {
             tokens.advance();
             if (!tokens.is("STATEMENT")) {
-                return Subject.ACCOUNTS; // SET PASSWORD, SET DEFAULT ROLE
+                return Subject.ACCOUNTS; // This is SET PASSWORD or SET DEFAULT ROLE.
             }
             skipTo(tokens, "FOR");
             tokens.advance();
@@ -89,7 +95,10 @@ public record LoggedSql(String database, String text) {
         return Subject.OTHER;
     }
 
-    /** The definer may be called {@code user}. {@code SQL SECURITY DEFINER} names nobody. */
+    /**
+     * Skips the definer's name, which could be a keyword such as {@code user}. {@code SQL SECURITY DEFINER} has no name
+     * to skip.
+     */
     private static void skipDefiner(SqlTokens tokens) {
         int mark = tokens.mark();
         tokens.advance();
@@ -119,7 +128,9 @@ public record LoggedSql(String database, String text) {
         }
     }
 
-    /** The name that a {@code SAVEPOINT} or {@code ROLLBACK TO} ends with, without quotes and in lower case. */
+    /**
+     * Returns the savepoint name at the end of {@code SAVEPOINT} or {@code ROLLBACK TO}, unquoted and in lower case.
+     */
     public String savepoint() {
         SqlTokens tokens = new SqlTokens(text, false);
         String last = "";
@@ -129,7 +140,7 @@ public record LoggedSql(String database, String text) {
         return last.toLowerCase(Locale.ROOT);
     }
 
-    /** Whether one of its words is {@code name}, quoted or not, in any letter case. */
+    /** Returns whether any token, quoted or not, equals {@code name}, ignoring case. */
     public boolean mentions(String name) {
         SqlTokens tokens = new SqlTokens(text, true);
         while (tokens.advance() != SqlTokens.Kind.END) {
@@ -140,12 +151,12 @@ public record LoggedSql(String database, String text) {
         return false;
     }
 
-    /** Returns the text with {@code '…'} for passwords in options of tables and bodies of routines. */
+    /** Returns the text with each password in table options and routine bodies replaced by {@code '…'}. */
     public String withoutPasswords() {
         StringBuilder result = new StringBuilder();
         SqlTokens tokens = new SqlTokens(text, true);
         int copied = 0;
-        int checkDepth = 0; // of parentheses in a CHECK constraint, which compares a column and sets no password
+        int checkDepth = 0; // Parenthesis depth in a CHECK constraint, which compares a column and sets no password.
         boolean afterCheck = false;
         boolean secret = false;
         while (tokens.advance() != SqlTokens.Kind.END) {
@@ -165,7 +176,10 @@ public record LoggedSql(String database, String text) {
         return result.append(text, copied, text.length()).toString();
     }
 
-    /** A column may be called {@code password}; its default and its comment are no secrets. */
+    /**
+     * Returns whether the current token ends a password clause. A column may be named {@code password}, but its default
+     * and its comment are not secret.
+     */
     private static boolean endsClause(SqlTokens tokens) {
         return tokens.isSymbol(',')
                 || tokens.isSymbol(';')

@@ -7,9 +7,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Makes permanent tables with InnoDB where a definition asks for {@code ENGINE=MEMORY}. Each engine empties such a
- * table when it restarts, and a copy of its files has no rows. The next change of a row would stop that engine's
- * applier. Stateless.
+ * Rewrites DDL so that permanent tables use InnoDB instead of {@code ENGINE=MEMORY}. Stateless.
+ *
+ * <p>An engine empties a MEMORY table when it restarts, and a file snapshot contains none of its rows. The next row
+ * change would then stop that engine's applier.
  */
 public final class MemoryTables {
     private static final Pattern HINT = Pattern.compile("(?i)MEMORY|HEAP");
@@ -20,8 +21,8 @@ public final class MemoryTables {
     private MemoryTables() {}
 
     /**
-     * {@code sql} with InnoDB in place of MEMORY, also in the bodies of routines. {@code CREATE TEMPORARY TABLE} stays
-     * as it is, because its table exists on the leader alone.
+     * Replaces MEMORY with InnoDB in {@code sql}, including in routine bodies. {@code CREATE TEMPORARY TABLE} is left
+     * unchanged, because a temporary table exists only on the leader.
      */
     public static String withInnoDb(String sql, boolean backslashEscapes) {
         if (!HINT.matcher(sql).find()) {
@@ -48,8 +49,8 @@ public final class MemoryTables {
     }
 
     /**
-     * The tokens that name MEMORY as the engine of the table or of a partition, and those that name the row format
-     * {@code FIXED}, which InnoDB refuses.
+     * Returns the indexes of the tokens that specify MEMORY as the engine of the table or of a partition, or that
+     * specify the row format {@code FIXED}, which InnoDB rejects.
      */
     private static List<Integer> values(StatementTokens tokens, int head) {
         List<Integer> found = new ArrayList<>();

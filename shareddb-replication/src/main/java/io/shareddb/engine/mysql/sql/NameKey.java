@@ -3,18 +3,21 @@ package io.shareddb.engine.mysql.sql;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Compares names whose letter case and character set are not known. Different names may get one key. Stateless. */
+/**
+ * Creates comparison keys for names whose letter case and character set are unknown. Different names may have the same
+ * key. Stateless.
+ */
 public final class NameKey {
     private static final Pattern BEYOND_ASCII = Pattern.compile("[^\\x00-\\x7f]+");
 
     private NameKey() {}
 
-    /** In lower case, with one question mark for each run of characters beyond ASCII. */
+    /** Returns {@code name} in lower case, with each run of non-ASCII characters replaced by one question mark. */
     public static String of(String name) {
         return BEYOND_ASCII.matcher(name).replaceAll("?").toLowerCase(Locale.ROOT);
     }
 
-    /** Of an object in a database. */
+    /** Returns the key of the object {@code name} in {@code database}. */
     public static String of(String database, String name) {
         return of(database + "." + name);
     }

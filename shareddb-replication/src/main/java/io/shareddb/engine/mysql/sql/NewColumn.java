@@ -6,12 +6,12 @@ import java.util.Set;
 /**
  * A column that an {@code ALTER TABLE} adds. Immutable.
  *
- * @param name as it stands in the text
- * @param unquoted the same without quotes
- * @param unlessExists the text has {@code IF NOT EXISTS}
- * @param definition all that follows the name
- * @param type the beginning of that, with the character set
- * @param after the column that {@code AFTER} names, unquoted; the empty string for {@code FIRST}
+ * @param name the column name as written
+ * @param unquoted the column name without quotes
+ * @param unlessExists whether the statement has {@code IF NOT EXISTS}
+ * @param definition all text after the name
+ * @param type the data type at the start of {@code definition}, including the character set
+ * @param after the unquoted column name in the {@code AFTER} clause, or the empty string for {@code FIRST}
  */
 public record NewColumn(
         String name,
@@ -27,7 +27,9 @@ public record NewColumn(
                             + " CONSTRAINT REFERENCES WITH WITHOUT COLLATE AS GENERATED AUTO_INCREMENT FIRST AFTER")
                     .split(" "));
 
-    /** The name as {@link DefaultExpression.Part#name} has it. */
+    /**
+     * Returns whether this column is named {@code other}, an unquoted name such as {@link DefaultExpression.Part#name}.
+     */
     public boolean isCalled(String other) {
         return unquoted.equalsIgnoreCase(other);
     }
@@ -57,7 +59,8 @@ public record NewColumn(
             return DefaultExpression.NULL;
         }
         int next = tokens.find(begin + 1, to, Set.of("DEFAULT"));
-        while (next + 1 < to && !tokens.is(next - 1, "SERIAL") && !tokens.is(next - 1, "COLLATE")) { // the last counts
+        // The last DEFAULT clause wins.
+        while (next + 1 < to && !tokens.is(next - 1, "SERIAL") && !tokens.is(next - 1, "COLLATE")) {
             begin = next + 1;
             next = tokens.find(begin + 1, to, Set.of("DEFAULT"));
         }

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What one family of engines refuses; names are in upper case. Immutable.
+ * The rules for statements that are refused on one engine flavor. Names are in upper case. Immutable.
  *
- * @param statements by how they begin
- * @param variables that are not set
- * @param tables of the engine's own that replication lives on, which are not written to
- * @param tableReason why
- * @param hints text without any of these holds nothing of the above; in lower case
+ * @param statements the refused statements, identified by their first words
+ * @param variables the system variables that clients may not set
+ * @param tables the system tables that replication depends on and that clients may not write to
+ * @param tableReason the reason reported for a refused write to one of those tables
+ * @param hints lower-case words, at least one of which occurs in every text that these rules refuse
  */
 public record RefusalTable(
         List<Statement> statements,
@@ -19,23 +19,26 @@ public record RefusalTable(
         Set<String> tables,
         String tableReason,
         List<String> hints) {
-    /** The statement ends after the first word. */
+    /** Matches a statement that ends after its first word. */
     public static final String NOTHING = "";
 
-    /** A string or variable follows. */
+    /** Matches a string or a variable after the first word. */
     public static final String TEXT = "'";
 
-    /** Of {@code RESET PERSIST}: without a name it ends what the cluster needs, too. */
+    /**
+     * The second word of {@code RESET PERSIST}. Without a variable name, that statement also removes settings that the
+     * cluster needs.
+     */
     static final String PERSIST = "PERSIST";
 
-    /** Anything may follow. */
+    /** Matches anything after the first word. */
     public static final String ANYTHING = "*";
 
-    /** Statements that write to tables. */
+    /** The first words of statements that write to tables. */
     static final Set<String> WRITING =
             Set.of("INSERT", "UPDATE", "DELETE", "REPLACE", "TRUNCATE", "DROP", "ALTER", "RENAME", "CREATE", "LOAD");
 
-    /** Statements on accounts that must leave the operator's alone. */
+    /** The first words of account statements, which must not affect the operator's account. */
     static final Set<String> ON_ACCOUNTS = Set.of("CREATE", "ALTER", "DROP", "RENAME", "GRANT", "REVOKE", "SET");
 
     static final String ACCOUNT_REASON = "the cluster administers its engines with that account";
@@ -52,10 +55,10 @@ public record RefusalTable(
     }
 
     /**
-     * A statement that begins with these words.
+     * A rule that refuses statements by their first two words.
      *
-     * @param first its first word
-     * @param second any of these comes next
+     * @param first the first word
+     * @param second the alternatives for the second word
      */
     public record Statement(String first, Set<String> second, String reason) {
         boolean goesOnWith(String word) {
@@ -63,7 +66,7 @@ public record RefusalTable(
         }
     }
 
-    /** Ends what it should not. */
+    /** Refuses the engine's own {@code KILL}, which could terminate the wrong session or a pending commit. */
     public static final Statement KILL = new Statement(
             "KILL",
             Set.of(ANYTHING),
@@ -71,10 +74,10 @@ public record RefusalTable(
                     + " waits for a quorum; send KILL [QUERY] with an id as a separate statement");
 
     /**
-     * A system variable that is not set.
+     * A rule that refuses assignments to a system variable.
      *
-     * @param name in full, or with {@code *} at the end for all that begin so
-     * @param allowed values that may be set all the same, because they are what the cluster needs
+     * @param name the full name, or a prefix followed by {@code *}
+     * @param allowed the values that may still be assigned, because the cluster requires them anyway
      */
     public record Variable(String name, Set<String> allowed, String reason) {
         boolean matches(String variable) {

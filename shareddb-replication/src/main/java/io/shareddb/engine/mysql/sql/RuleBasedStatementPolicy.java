@@ -10,25 +10,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Applies a {@link RefusalTable}. Thread-safe. Text without any suspicious word is let through after one scan. The rest
- * is cut into tokens; a statement may begin at the start of the text, after a semicolon, and, for compound statements
- * and the bodies of routines, triggers and events, after the words that statements follow there. Everywhere else the
- * same words are names.
+ * A statement policy that enforces a {@link RefusalTable}. Thread-safe.
+ *
+ * <p>A text without any suspicious word is accepted after one scan. Any other text is tokenized, and the rules apply
+ * wherever a statement can begin: at the start of the text, after a semicolon, and after the keywords that introduce a
+ * statement in compound statements, routines, triggers and events. In all other positions, the same words are treated
+ * as names.
  */
 public final class RuleBasedStatementPolicy implements StatementPolicy {
     private static final String OPERATOR = EngineAccess.OPERATOR.toUpperCase(Locale.ROOT);
     private static final int MAX_REREADS = 8;
     private static final int MAX_LOCALS = 4096;
     private static final int MAX_DYNAMIC_CHARS = 2 << 20;
-    private static final int MAX_NESTING = 4; // of EXECUTE IMMEDIATE in itself
-    /** In compound statements, triggers and events, a statement follows these. */
+    private static final int MAX_NESTING = 4; // Limits EXECUTE IMMEDIATE within EXECUTE IMMEDIATE.
+    /** The keywords that introduce a statement in compound statements, triggers and events. */
     private static final Set<String> BEFORE_STATEMENTS =
             Set.of("BEGIN", "ATOMIC", "THEN", "ELSE", "DO", "LOOP", "REPEAT", "ROW");
 
-    /** What {@code CREATE} makes whose body follows its header without a word in between. */
+    /** The object types whose body follows the {@code CREATE} header without an introducing keyword. */
     private static final Set<String> ROUTINES = Set.of("PROCEDURE", "FUNCTION");
 
-    /** With one of these, or what is refused, begins the statement behind a header. */
+    /** The words that can begin the statement after a header, in addition to the first words of refused statements. */
     private static final Set<String> FIRST_WORDS = Set.of(
             "SET",
             "EXECUTE",
@@ -60,7 +62,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
 
     private static final Set<String> MODES = Set.of("IN", "OUT", "INOUT");
 
-    /** A table's name without that of its database follows these, in statements that write. */
+    /** The keywords that precede an unqualified table name in statements that write. */
     private static final Set<String> BEFORE_TABLES = Set.of(
             "INTO",
             "UPDATE",
@@ -102,19 +104,19 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
         return new Reading(new SqlTokens(sql, backslashEscapes), backslashEscapes, nesting).refusal();
     }
 
-    /** One pass over one text. */
+    /** A single pass over one text. */
     private final class Reading {
         private final SqlTokens tokens;
         private final boolean backslashEscapes;
         private final int nesting;
-        private final Set<String> locals = new HashSet<>(0); // parameters and declared variables, upper case
-        private String first = ""; // word of the present statement, upper case
-        private String previous = ""; // token of the present statement, upper case
+        private final Set<String> locals = new HashSet<>(0); // Parameters and declared variables, in upper case.
+        private String first = ""; // The first word of the current statement, in upper case.
+        private String previous = ""; // The previous token of the current statement, in upper case.
         private String beforePrevious = "";
         private boolean atStart = true;
-        private boolean header; // of a routine or a handler, whose statement follows
-        private boolean parameter; // a name or mode of one comes next
-        private int depth; // of parentheses in the header of a routine
+        private boolean header; // True in the header of a routine or handler, before its statement.
+        private boolean parameter; // True if a parameter's name or mode comes next.
+        private int depth; // The parenthesis depth in a routine header.
         private boolean operatorNamed;
         private long rereadChars;
 
@@ -138,7 +140,10 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             return Optional.empty();
         }
 
-        /** Ends a look ahead. Valid SQL needs few, and the limit keeps any other text from taking quadratic time. */
+        /**
+         * Rewinds after a lookahead and counts the characters to be read again. Valid SQL needs little lookahead, and
+         * the limit on this count prevents quadratic time for any other text.
+         */
         private void returnTo(int mark) {
             rereadChars += tokens.mark() - mark;
             tokens.returnTo(mark);
@@ -184,7 +189,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 case "SET" -> set();
                 case "EXECUTE", "PREPARE" -> prepared();
                 case "DECLARE", "FOR" -> declared();
-                case "FOLLOWS", "PRECEDES" -> { // another trigger
+                case "FOLLOWS", "PRECEDES" -> { // The name of another trigger follows.
                     header = true;
                     yield Optional.empty();
                 }
@@ -196,8 +201,8 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
         }
 
         /**
-         * The header of a routine or handler has no such word, but for {@code RETURNS SET (…)} and
-         * {@code CHARACTER SET}.
+         * Returns whether {@code word} begins the body of a routine or handler. Such words cannot occur in the header,
+         * except in {@code RETURNS SET (…)} and {@code CHARACTER SET}.
          */
         private boolean beginsBody(String word) {
             if (word.equals("SET")) {
@@ -209,8 +214,8 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
         }
 
         /**
-         * The present word is the name of the routine, or that of {@code OR REPLACE} or {@code IF NOT EXISTS} before
-         * it.
+         * Returns whether the current word is the routine's name, or part of the {@code OR REPLACE} or {@code IF NOT
+         * EXISTS} before the name.
          */
         private boolean isNamed() {
             return ROUTINES.contains(previous)
@@ -219,7 +224,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                     || previous.equals(".");
         }
 
-        /** Parameters are variables of the body. */
+        /** Processes a token of a routine header, and records each parameter as a local variable of the body. */
         private void inHeader(String text) {
             if (tokens.isSymbol('(')) {
                 parameter = depth++ == 0 && !first.equals("DECLARE");
@@ -234,14 +239,17 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             }
         }
 
-        /** A variable beyond the limit counts as a system variable, which can only refuse too much. */
+        /**
+         * Records a local variable. Variables beyond the limit are treated as system variables, which can only cause
+         * additional refusals.
+         */
         private void addLocal(String name) {
             if (locals.size() < MAX_LOCALS) {
                 locals.add(name);
             }
         }
 
-        /** {@code DECLARE a, b INT}, and {@code FOR a IN …} of MariaDB. */
+        /** Records the variables of {@code DECLARE a, b INT} and of MariaDB's {@code FOR a IN …}. */
         private Optional<Refusal> declared() {
             int mark = tokens.mark();
             do {
@@ -253,14 +261,14 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             return Optional.empty();
         }
 
-        /** The word behind {@code CREATE}, {@code OR REPLACE}, {@code AGGREGATE} and the definer. */
+        /** Returns the word after {@code CREATE}, skipping {@code OR REPLACE}, {@code AGGREGATE} and the definer. */
         private String created() {
             int mark = tokens.mark();
             tokens.advance();
             while (tokens.is("OR") || tokens.is("REPLACE") || tokens.is("AGGREGATE") || tokens.is("DEFINER")) {
                 if (tokens.is("DEFINER")) {
-                    tokens.advance(); // =
-                    tokens.advance(); // the user, whose host follows
+                    tokens.advance(); // Move to the equals sign.
+                    tokens.advance(); // Move to the user name; the host follows.
                 }
                 tokens.advance();
                 while (tokens.kind() == Kind.USER_VARIABLE || tokens.isSymbol('(') || tokens.isSymbol(')')) {
@@ -272,7 +280,10 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             return word;
         }
 
-        /** Names that no statement of some kinds may contain. */
+        /**
+         * Refuses the statement if the current token names the operator's account or a protected table that the
+         * statement would change.
+         */
         private Optional<Refusal> touched() {
             if (RefusalTable.ON_ACCOUNTS.contains(first) && tokens.matches(OPERATOR)) {
                 return Optional.of(onOperator());
@@ -289,7 +300,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             return Optional.empty();
         }
 
-        /** The present name is that of a table, perhaps of the engine's own, and not of a column. */
+        /** Returns whether the current name refers to a table that could be a system table, rather than to a column. */
         private boolean isTable() {
             if (previous.equals(".")) {
                 return beforePrevious.equals("MYSQL");
@@ -312,7 +323,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                 if (refused.first().equals(word)) {
                     int mark = tokens.mark();
                     tokens.advance();
-                    if (tokens.is("OR")) { // CREATE OR REPLACE
+                    if (tokens.is("OR")) { // Skip the OR REPLACE of CREATE OR REPLACE.
                         tokens.advance();
                         tokens.advance();
                     }
@@ -332,7 +343,9 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             return Optional.empty();
         }
 
-        /** {@code RESET PERSIST [IF EXISTS] name} of a variable that clients may set. */
+        /**
+         * Returns whether the statement is {@code RESET PERSIST [IF EXISTS] name} for a variable that clients may set.
+         */
         private boolean resetsOwn() {
             tokens.advance();
             if (tokens.is("IF")) {
@@ -353,7 +366,8 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
         }
 
         /**
-         * {@code PREPARE name FROM 'text'} and {@code EXECUTE IMMEDIATE 'text'}; text in variables is not known here.
+         * Checks the text of {@code PREPARE name FROM 'text'} and {@code EXECUTE IMMEDIATE 'text'}. A text in a
+         * variable cannot be checked here.
          */
         private Optional<Refusal> prepared() {
             int mark = tokens.mark();
@@ -363,7 +377,7 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                     break;
                 }
             }
-            while (tokens.kind() == Kind.STRING) { // neighbours are one text
+            while (tokens.kind() == Kind.STRING) { // Adjacent string literals are concatenated.
                 if (text.length() + tokens.length() > MAX_DYNAMIC_CHARS) {
                     return Optional.of(new Refusal(
                             "PREPARE or EXECUTE IMMEDIATE of more than 2 MB",
@@ -379,8 +393,8 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
         }
 
         /**
-         * {@code SET [STATEMENT] target = value, … [FOR statement]}. Stops at the first thing that is no assignment,
-         * for example in {@code SET PASSWORD} or {@code CHARACTER SET utf8}.
+         * Checks {@code SET [STATEMENT] target = value, … [FOR statement]}. Stops at the first item that is not an
+         * assignment, as in {@code SET PASSWORD} or {@code CHARACTER SET utf8}.
          */
         private Optional<Refusal> set() {
             int mark = tokens.mark();
@@ -391,11 +405,11 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             do {
                 mark = tokens.mark();
                 String variable = target();
-                if (operatorNamed) { // SET PASSWORD FOR
+                if (operatorNamed) { // This is SET PASSWORD FOR the operator.
                     return Optional.of(onOperator());
                 }
                 if (variable.isEmpty() && tokens.isSymbol(',')) {
-                    continue; // SET NAMES and SET CHARACTER SET have no equals sign
+                    continue; // SET NAMES and SET CHARACTER SET have no equals sign.
                 }
                 if (variable.isEmpty()) {
                     returnTo(mark);
@@ -411,12 +425,17 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
             return Optional.empty();
         }
 
-        /** Reads up to and with {@code =}. @return the last part of the variable's name in upper case, or nothing */
+        /**
+         * Reads the target of an assignment, up to and including {@code =}.
+         *
+         * @return the last part of the system variable's name in upper case, {@code "@"} for any other target, or an
+         *     empty string if this is not an assignment
+         */
         private String target() {
             String name = "";
             int parts = 0;
             boolean system = false;
-            boolean other = false; // a user variable, or a column of NEW
+            boolean other = false; // True for a user variable or a column of NEW.
             for (tokens.advance(); !tokens.isSymbol('='); tokens.advance()) {
                 operatorNamed |= tokens.matches(OPERATOR);
                 switch (tokens.kind()) {
@@ -451,7 +470,10 @@ public final class RuleBasedStatementPolicy implements StatementPolicy {
                     : Optional.of(new Refusal("SET " + variable.name().toLowerCase(Locale.ROOT), variable.reason()));
         }
 
-        /** Up to the comma before the next assignment, or the end; brackets and strings are passed over. */
+        /**
+         * Advances to the comma before the next assignment or to the end of the statement, skipping parentheses and
+         * strings.
+         */
         private void skipValue(boolean forStatement) {
             int depth = 0;
             while (tokens.advance() != Kind.END) {

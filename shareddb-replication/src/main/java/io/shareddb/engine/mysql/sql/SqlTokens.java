@@ -4,23 +4,28 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts SQL text into tokens, one at a time and without copying. Comments are skipped; the content of executable ones
- * ({@code /*!…}, {@code /*M!…}) counts as SQL whatever version they name. One thread.
+ * Splits SQL text into tokens, one at a time and without copying. Not thread-safe.
+ *
+ * <p>Comments are skipped. The content of executable comments ({@code /*!…}, {@code /*M!…}) is treated as SQL
+ * regardless of their version number.
+ *
  * @see <a href="https://mariadb.com/kb/en/comment-syntax/">manual</a>
  */
 public final class SqlTokens {
     public enum Kind {
-        /** A keyword, name or number, not quoted. */
+        /** An unquoted keyword, name or number. */
         WORD,
-        /** {@code `name`}. */
+        /** A name in backticks: {@code `name`}. */
         NAME,
-        /** {@code 'text'} or {@code "text"}; the latter is a name in {@code ANSI_QUOTES}. */
+        /** {@code 'text'} or {@code "text"}. The latter is a name in {@code ANSI_QUOTES} mode. */
         STRING,
-        /** {@code @name}, also quoted. */
+        /**
+         * {@code @name}, where the name may be quoted.
+         */
         USER_VARIABLE,
-        /** {@code @@}; words follow. */
+        /** The prefix {@code @@}. The variable's name follows as separate tokens. */
         SYSTEM_VARIABLE,
-        /** One other character. */
+        /** Any other single character. */
         SYMBOL,
         /**
          * A comment, or the opening or closing marker of an executable comment. Only {@link #advanceWithComments}
@@ -30,36 +35,45 @@ public final class SqlTokens {
         END
     }
 
-    private static final int MAX_NAME_CHARS = 1024; // 255 characters of four bytes
+    private static final int MAX_NAME_CHARS = 1024; // Allows 255 characters of four bytes each.
 
     private final CharSequence sql;
     private final boolean backslashEscapes;
     private final boolean ansiQuotes;
-    private @Nullable BitSet commentEnds; // offsets that close executable comments; null while there was none
-    private boolean inExecutableComment; // at the offset "scanned"
-    private boolean openedInExecutableComment; // the state before the latest opening marker
-    private int scanned; // comments before this offset are known, also after returnTo
-    private int numberBegin; // of the last literal with a fraction or an exponent
+    // The offsets that close executable comments; null until the first such comment.
+    private @Nullable BitSet commentEnds;
+    private boolean inExecutableComment; // The state at the offset "scanned".
+    private boolean openedInExecutableComment; // The value of inExecutableComment before the latest opening marker.
+    private int scanned; // Comments before this offset have been recorded, even after returnTo.
+    private int numberBegin; // The start of the last literal with a fraction or an exponent.
     private int numberEnd;
     private int next;
-    private int begin; // of the token, quotes included
+    private int begin; // The start of the token, including quotes.
     private Kind kind = Kind.END;
-    private int start; // of what the token means: inside of quotes
+    private int start; // The start of the token's content, inside any quotes.
     private int end;
 
-    /** Begins before the first token. {@code backslashEscapes} is false under {@code NO_BACKSLASH_ESCAPES}. */
+    /**
+     * Creates a tokenizer that is positioned before the first token.
+     *
+     * @param backslashEscapes false in {@code NO_BACKSLASH_ESCAPES} mode
+     */
     public SqlTokens(CharSequence sql, boolean backslashEscapes) {
         this(sql, backslashEscapes, false);
     }
 
-    /** With {@code ansiQuotes}, a backslash between double quotes is an ordinary character. */
+    /**
+     * Creates a tokenizer that is positioned before the first token.
+     *
+     * @param ansiQuotes whether a backslash between double quotes is an ordinary character
+     */
     public SqlTokens(CharSequence sql, boolean backslashEscapes, boolean ansiQuotes) {
         this.sql = sql;
         this.backslashEscapes = backslashEscapes;
         this.ansiQuotes = ansiQuotes;
     }
 
-    /** Tells whether the text up to the present token has an executable comment. */
+    /** Returns whether the text up to the current token contains an executable comment. */
     public boolean sawExecutableComment() {
         return commentEnds != null;
     }
@@ -68,12 +82,12 @@ public final class SqlTokens {
         return kind;
     }
 
-    /** Where the present token ends, to come back to it with {@link #returnTo}. */
+    /** Returns the offset after the current token, which can be passed to {@link #returnTo}. */
     public int mark() {
         return next;
     }
 
-    /** Where the present token begins in the text, its quotes included. */
+    /** Returns the offset at which the current token begins, including its quotes. */
     public int begin() {
         return begin;
     }
@@ -97,7 +111,9 @@ public final class SqlTokens {
         return kind;
     }
 
-    /** Tells whether the present token is {@code /*!} or {@code /*M!}, including the version number, if any. */
+    /**
+     * Returns whether the current token is {@code /*!} or {@code /*M!}. The token includes the version number, if any.
+     */
     public boolean opensExecutableComment() {
         return kind == Kind.COMMENT
                 && sql.charAt(begin) == '/'
@@ -106,7 +122,7 @@ public final class SqlTokens {
                         || (end - begin > 3 && sql.charAt(begin + 2) == 'M' && sql.charAt(begin + 3) == '!'));
     }
 
-    /** Tells whether the present token is the closing marker of an executable comment, even an unmatched one. */
+    /** Returns whether the current token is the closing marker of an executable comment, even an unmatched one. */
     public boolean closesExecutableComment() {
         return kind == Kind.COMMENT && sql.charAt(begin) == '*';
     }
@@ -163,20 +179,24 @@ public final class SqlTokens {
             case '@' -> readVariable();
             default -> {
                 start = next;
-                next += c == '\\' && peek(1) == 'N' ? 2 : 1; // NULL, which a keyword may follow directly
+                // This is the short form of NULL, which a keyword may follow directly.
+                next += c == '\\' && peek(1) == 'N' ? 2 : 1;
                 end = next;
                 yield Kind.SYMBOL;
             }
         };
     }
 
-    /** Engines end a literal with a fraction or an exponent at its last digit, so {@code 1.0INTO} has a keyword. */
+    /**
+     * Records the extent of a literal with a fraction or an exponent. Engines end such a literal at its last digit, so
+     * {@code 1.0INTO} contains a keyword.
+     */
     private void noteNumber() {
         char before = next == 0 ? 0 : sql.charAt(next - 1);
         if ((next >= numberBegin && next < numberEnd)
                 || before == '.'
                 || (peek(0) == '.' && (before == '`' || isWord(before)))) {
-            return; // inside the literal, or inside a qualified name
+            return; // The position is inside the literal or inside a qualified name.
         }
         int whole = digitsFrom(0);
         int length = peek(whole) == '.' ? digitsFrom(whole + 1) : whole;
@@ -199,7 +219,7 @@ public final class SqlTokens {
         return at;
     }
 
-    /** Tells whether {@code c} is an ASCII digit. */
+    /** Returns whether {@code c} is an ASCII digit. */
     public static boolean isDigit(char c) {
         return c >= '0' && c <= '9';
     }
@@ -248,7 +268,7 @@ public final class SqlTokens {
         next = Math.min(next + 1, sql.length());
     }
 
-    /** Moves over the comment or marker that starts with {@code c}, and returns false if there is none. */
+    /** Consumes the comment or marker that starts with {@code c}, or returns false if there is none. */
     private boolean readComment(char c) {
         if (c == '#' || (c == '-' && peek(1) == '-' && (next + 2 >= sql.length() || peek(2) <= ' '))) {
             while (next < sql.length() && sql.charAt(next) != '\n') {
@@ -257,7 +277,7 @@ public final class SqlTokens {
         } else if (c == '/' && peek(1) == '*') {
             skipComment();
         } else if (c == '*' && peek(1) == '/' && (endsExecutableComment() || peek(2) != '*')) {
-            next += 2; // outside such a comment, this star multiplies if an ordinary comment follows it
+            next += 2; // Outside an executable comment, this star is a multiplication if an ordinary comment follows.
         } else {
             return false;
         }
@@ -300,12 +320,12 @@ public final class SqlTokens {
         next = Math.min(next + 2, sql.length());
     }
 
-    /** NUL beyond the end. */
+    /** Returns the character {@code ahead} positions ahead, or NUL beyond the end of the text. */
     private char peek(int ahead) {
         return next + ahead < sql.length() ? sql.charAt(next + ahead) : 0;
     }
 
-    /** Tells whether {@code c} can be part of a keyword, a number or an unquoted name. */
+    /** Returns whether {@code c} can be part of a keyword, a number or an unquoted name. */
     public static boolean isWord(char c) {
         return (c >= 'a' && c <= 'z')
                 || (c >= 'A' && c <= 'Z')
@@ -315,7 +335,7 @@ public final class SqlTokens {
                 || c >= 0x80;
     }
 
-    /** Tells whether the present token is a string, a quoted name or a quoted user variable. */
+    /** Returns whether the current token is a string, a quoted name or a quoted user variable. */
     public boolean isQuoted() {
         return kind == Kind.STRING || kind == Kind.NAME || (kind == Kind.USER_VARIABLE && start > begin + 1);
     }
@@ -324,12 +344,12 @@ public final class SqlTokens {
         return kind == Kind.SYMBOL && sql.charAt(start) == symbol;
     }
 
-    /** The present token is this keyword, not quoted. {@code keyword} is in upper case. */
+    /** Returns whether the current token is the unquoted {@code keyword}, which must be given in upper case. */
     public boolean is(String keyword) {
         return kind == Kind.WORD && matches(keyword);
     }
 
-    /** What the token says, quoted or not, equals {@code upper} but for letter case. */
+    /** Returns whether the content of the current token, quoted or not, equals {@code upper}, ignoring case. */
     boolean matches(String upper) {
         if (end - start != upper.length()) {
             return false;
@@ -350,19 +370,20 @@ public final class SqlTokens {
         return sql.length();
     }
 
-    /** Returns the length of the present token, without its quotes. */
+    /** Returns the length of the current token, without its quotes. */
     int length() {
         return end - start;
     }
 
     /**
-     * Returns {@link #upperText} for a token that can be a name, and nothing for a longer one, such as a hex literal.
+     * Returns {@link #upperText} if the token is short enough to be a name, or an empty string for a longer token such
+     * as a hex literal.
      */
     String upperName() {
         return length() > MAX_NAME_CHARS ? "" : upperText();
     }
 
-    /** What the token says, with quotes undone, in upper case; copies. */
+    /** Returns a copy of the token's content, unquoted and in upper case. */
     String upperText() {
         String text = text();
         StringBuilder upper = new StringBuilder(text.length());
@@ -370,7 +391,7 @@ public final class SqlTokens {
         return upper.toString();
     }
 
-    /** What the token says, with quotes undone; copies. */
+    /** Returns a copy of the token's content, with quotes removed and escapes resolved. */
     public String text() {
         StringBuilder text = new StringBuilder(end - start);
         char quote = start > 0 ? sql.charAt(start - 1) : 0;
@@ -378,12 +399,13 @@ public final class SqlTokens {
             char c = sql.charAt(i);
             if (kind == Kind.STRING && backslashEscapes && c == '\\' && i + 1 < end) {
                 i++;
-                text.append(sql.charAt(i) == '%' || sql.charAt(i) == '_' ? "\\" : ""); // they keep it, for LIKE
+                // These two keep their backslash for LIKE.
+                text.append(sql.charAt(i) == '%' || sql.charAt(i) == '_' ? "\\" : "");
                 text.append(unescaped(sql.charAt(i)));
             } else {
                 text.append(c);
                 if ((kind == Kind.STRING || kind == Kind.NAME) && c == quote) {
-                    i++; // doubled
+                    i++; // Skip the second of two doubled quotes.
                 }
             }
         }

@@ -4,8 +4,8 @@ import io.shareddb.engine.mysql.sql.SqlTokens.Kind;
 import java.util.Set;
 
 /**
- * All tokens of a text with their places, for statements of which parts are replaced. Beyond the last one there are
- * only ends. Not thread-safe.
+ * Provides random access to all tokens of a text and their offsets, for rewriting parts of statements. Any index out of
+ * range yields an end token. Not thread-safe.
  */
 final class StatementTokens {
     /** A view of one token, which copies its text only on request. */
@@ -29,7 +29,7 @@ final class StatementTokens {
             return begin;
         }
 
-        /** Returns the offset behind the last character. */
+        /** Returns the offset after the last character. */
         int end() {
             return end;
         }
@@ -51,7 +51,9 @@ final class StatementTokens {
         }
     }
 
-    /** Valid SQL needs a fraction of these. Other text could take quadratic time on an event loop. */
+    /**
+     * Limits the token accesses. Valid SQL needs far fewer, but other text could take quadratic time on an event loop.
+     */
     private static final int MAX_STEPS_PER_TOKEN = 200;
 
     private static final Kind[] KINDS = Kind.values();
@@ -61,7 +63,7 @@ final class StatementTokens {
     private final TokenIndex tokens;
     private long stepsLeft;
 
-    @SuppressWarnings("EnumOrdinal") // the index lives in memory only
+    @SuppressWarnings("EnumOrdinal") // The ordinals are never persisted.
     StatementTokens(String sql, boolean backslashEscapes) {
         this.sql = sql;
         this.backslashEscapes = backslashEscapes;
@@ -73,7 +75,7 @@ final class StatementTokens {
         this.stepsLeft = MAX_STEPS_PER_TOKEN * (tokens.size() + 10_000L);
     }
 
-    /** Lifts the limit of steps, for a statement that an engine has executed. */
+    /** Removes the step limit. Use this only for a statement that an engine has already executed. */
     StatementTokens unlimited() {
         stepsLeft = Long.MAX_VALUE;
         return this;
@@ -83,7 +85,11 @@ final class StatementTokens {
         return tokens.size();
     }
 
-    /** @throws TextTooLargeException if the text has been read too often */
+    /**
+     * Returns the token at {@code index}.
+     *
+     * @throws TextTooLargeException if the step limit is exceeded
+     */
     Token get(int index) {
         if (--stepsLeft < 0) {
             throw new TextTooLargeException("it needs too much analysis");
@@ -93,7 +99,7 @@ final class StatementTokens {
                 : new Token(Kind.END, sql.length(), sql.length());
     }
 
-    /** An unquoted keyword, in upper case. */
+    /** Returns whether the token at {@code index} is the unquoted {@code keyword}, which is given in upper case. */
     boolean is(int index, String keyword) {
         Token token = get(index);
         return token.kind == Kind.WORD
@@ -106,12 +112,15 @@ final class StatementTokens {
         return token.kind == Kind.SYMBOL && sql.charAt(token.begin) == symbol;
     }
 
-    /** The statement ends before this. */
+    /** Returns whether {@code index} is at a semicolon or beyond the last token. */
     boolean isEnd(int index) {
         return index >= tokens.size() || isSymbol(index, ';');
     }
 
-    /** False in the column list of a query, where keywords that are not reserved may be names. */
+    /**
+     * Returns whether a statement can begin at {@code index}. It cannot begin in the column list of a query, where
+     * non-reserved keywords may be names.
+     */
     boolean mayBeginStatement(int index) {
         int depth = 0;
         for (int i = index - 1; i >= 0 && !isEnd(i); i--) {
@@ -132,13 +141,15 @@ final class StatementTokens {
         return false;
     }
 
-    /** The text from one token to before another one, as it is. */
+    /** Returns the original text of the tokens from {@code from} (inclusive) to {@code to} (exclusive). */
     String text(int from, int to) {
         return sql.substring(
                 get(from).begin(), Math.max(get(from).begin(), get(to - 1).end()));
     }
 
-    /** The bracket that closes the one at {@code open}; the last token if none does. */
+    /**
+     * Returns the index of the parenthesis that closes the one at {@code open}, or of the last token if there is none.
+     */
     int closing(int open) {
         int depth = 0;
         for (int i = open; i < tokens.size(); i++) {
@@ -151,7 +162,10 @@ final class StatementTokens {
         return tokens.size() - 1;
     }
 
-    /** The comma, closing bracket, semicolon or end behind what begins at {@code from}. */
+    /**
+     * Returns the index of the comma, closing parenthesis, semicolon or end token after the item that begins at
+     * {@code from}.
+     */
     int endOfItem(int from) {
         int at = from;
         while (!isEnd(at) && !isSymbol(at, ',') && !isSymbol(at, ')')) {
@@ -160,7 +174,7 @@ final class StatementTokens {
         return Math.max(at, from + 1);
     }
 
-    /** The semicolon or end of the statement with {@code from}. */
+    /** Returns the index of the semicolon or end token that terminates the statement containing {@code from}. */
     int endOfStatement(int from) {
         int at = from;
         while (!isEnd(at)) {
@@ -169,7 +183,7 @@ final class StatementTokens {
         return at;
     }
 
-    /** The tokens with single spaces between them, and {@code x} for all that is quoted. */
+    /** Returns the tokens separated by single spaces, with {@code x} in place of each quoted token. */
     String code(int from, int to) {
         StringBuilder code = new StringBuilder();
         for (int at = from; at < to; at++) {
@@ -180,7 +194,10 @@ final class StatementTokens {
         return code.toString();
     }
 
-    /** Where the text of these tokens ends, with the end of an executable comment that begins among them. */
+    /**
+     * Returns the offset at which the text of these tokens ends. The text includes the closing marker of an executable
+     * comment that opens between them.
+     */
     int end(int from, int to) {
         int end = get(to - 1).end();
         for (int at = to - 1; at > from; at--) {
@@ -193,7 +210,10 @@ final class StatementTokens {
         return end;
     }
 
-    /** The text from one token to before another one, with a space in place of each comment or mark of one. */
+    /**
+     * Returns the text of the tokens from {@code from} (inclusive) to {@code to} (exclusive), with a space in place of
+     * each comment or comment marker.
+     */
     String withoutComments(int from, int to) {
         StringBuilder out = new StringBuilder();
         for (int at = from; at < to; at++) {
@@ -206,7 +226,7 @@ final class StatementTokens {
         return get(index - 1).end() < get(index).begin();
     }
 
-    /** The first of {@code keywords} outside brackets; {@code to} if there is none. */
+    /** Returns the index of the first of {@code keywords} outside parentheses, or {@code to} if there is none. */
     int find(int from, int to, Set<String> keywords) {
         for (int at = from; at < to; at = isSymbol(at, '(') ? closing(at) + 1 : at + 1) {
             if (get(at).kind() == Kind.WORD && keywords.contains(get(at).upper())) {

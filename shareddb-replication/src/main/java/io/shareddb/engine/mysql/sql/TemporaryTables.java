@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Follows, from one statement of a text to the next, which names are those of temporary tables. One thread. */
+/** Tracks which names refer to temporary tables as the statements of a text are read in order. Not thread-safe. */
 final class TemporaryTables {
     private final StatementTokens tokens;
     private final Predicate<String> ofSession;
@@ -20,7 +20,7 @@ final class TemporaryTables {
         this.ofSession = ofSession;
     }
 
-    /** A body may run in any session. */
+    /** Starts a separate scope for a body, because the body may run in any session. */
     void enterBody() {
         inBody = true;
         ofBody.clear();
@@ -30,7 +30,7 @@ final class TemporaryTables {
         inBody = false;
     }
 
-    /** Looks at the statement that begins at {@code at}. */
+    /** Records the dropped tables if the statement at {@code at} is a {@code DROP TABLE}. */
     void noteDrop(int at) {
         int table = tokens.is(at + 1, "TEMPORARY") ? at + 2 : at + 1;
         if (tokens.is(at, "DROP") && tokens.is(table, "TABLE")) {
@@ -38,7 +38,10 @@ final class TemporaryTables {
         }
     }
 
-    /** Whether the definition at {@code head} creates a temporary table, or alters one that the text has created. */
+    /**
+     * Records the DDL at {@code head}, and returns whether it creates a temporary table or alters one that the text has
+     * created.
+     */
     boolean noteDefinition(int head) {
         int table = head;
         while (!tokens.isEnd(table) && !tokens.is(table, "TABLE")) {
@@ -51,7 +54,7 @@ final class TemporaryTables {
         return tokens.is(head, "ALTER") && known().getOrDefault(key(firstName(table)), false);
     }
 
-    /** Those of the {@code RENAME} at {@code head}. */
+    /** Records and returns the renames of the {@code RENAME} statement at {@code head}. */
     List<Rename> renames(int head) {
         List<Rename> renames = new ArrayList<>();
         if (!tokens.is(head + 1, "TABLE") && !tokens.is(head + 1, "TABLES")) {
@@ -76,7 +79,7 @@ final class TemporaryTables {
         return renames;
     }
 
-    /** Where the items of the list behind the word {@code TABLE} begin. */
+    /** Returns the start index of each list item after the keyword {@code TABLE}. */
     private List<Integer> items(int table) {
         List<Integer> items = new ArrayList<>(List.of(firstName(table)));
         for (int at = tokens.endOfItem(items.get(0)); tokens.isSymbol(at, ','); at = tokens.endOfItem(at + 1)) {

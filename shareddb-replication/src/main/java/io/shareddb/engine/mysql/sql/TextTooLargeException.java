@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.sql;
 
-/** Rewriting a client's text would take more memory or time than one session may have. */
+/** Thrown if rewriting a client's SQL text would need more memory or time than one session is allowed. */
 public final class TextTooLargeException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final int MAX_CHARS = 6 << 20;
@@ -9,14 +9,18 @@ public final class TextTooLargeException extends RuntimeException {
         super(message);
     }
 
-    /** Throws one if there are more than {@code limit} of {@code what}. */
+    /**
+     * Throws this exception if {@code count} exceeds {@code limit}.
+     *
+     * @param what the plural name of the counted items, for the message
+     */
     public static void check(long count, int limit, String what) {
         if (count > limit) {
             throw new TextTooLargeException("it needs more than " + limit + " " + what);
         }
     }
 
-    /** Throws one if a text that is being written has become too long. */
+    /** Throws this exception if the rewritten text has grown too long. */
     public static void check(CharSequence rewritten) {
         check(rewritten.length(), MAX_CHARS, "bytes");
     }

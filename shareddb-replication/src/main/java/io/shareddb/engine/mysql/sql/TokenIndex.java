@@ -3,7 +3,7 @@ package io.shareddb.engine.mysql.sql;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** The offsets and kinds of the tokens of one text, in nine bytes for each token. Not thread-safe. */
+/** Stores the offsets and kinds of the tokens of one text, using nine bytes per token. Not thread-safe. */
 public final class TokenIndex {
     private static final int FIRST_CAPACITY = 32;
 
@@ -17,7 +17,11 @@ public final class TokenIndex {
         this.textLength = textLength;
     }
 
-    /** Appends the token from {@code begin} to before {@code end}; {@code kind} is 0 to 127. */
+    /**
+     * Appends the token from {@code begin} (inclusive) to {@code end} (exclusive).
+     *
+     * @param kind the token's kind, from 0 to 127
+     */
     public void add(int kind, int begin, int end) {
         if (size == kinds.length) {
             int capacity = size + Math.min(size, textLength - begin);

@@ -6,10 +6,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The names in a text through which it may run stored programs. Statements that only define something do not count.
+ * The names through which a text may invoke stored programs. Statements that only define an object are ignored.
  *
- * @param keys as {@link NameKey} makes them; include keywords
- * @param dynamic some stand in a string, which may be executed later
+ * @param keys the names as {@link NameKey} keys; includes keywords
+ * @param dynamic whether some of the names are in a string that may be executed later
  */
 public record UsedNames(Set<String> keys, boolean dynamic) {
     private static final Set<String> RUN_NOTHING = Set.of(
@@ -28,7 +28,7 @@ public record UsedNames(Set<String> keys, boolean dynamic) {
     private static final Set<String> BODIES = Set.of("procedure", "function", "trigger", "event", "package", "view");
     private static final Pattern NAME = Pattern.compile("`([^`]{1,200})`|[\\w$\\x80-\\uffff]++");
 
-    /** Of one statement or several. */
+    /** Collects the names in one or more statements. */
     public static UsedNames of(String sql, boolean backslashEscapes) {
         Set<String> keys = new HashSet<>();
         SqlTokens tokens = new SqlTokens(sql, backslashEscapes);
@@ -58,12 +58,12 @@ public record UsedNames(Set<String> keys, boolean dynamic) {
         return switch (tokens.kind()) {
             case NAME -> true;
             case WORD -> !sql.substring(tokens.begin(), tokens.mark()).chars().allMatch(Character::isDigit);
-            case STRING -> sql.charAt(tokens.begin()) == '"'; // with ANSI_QUOTES
+            case STRING -> sql.charAt(tokens.begin()) == '"'; // This is a name in ANSI_QUOTES mode.
             default -> false;
         };
     }
 
-    /** The keys of all words and quoted names, also of those in strings and comments. */
+    /** Returns the keys of all words and quoted names in {@code text}, including those in strings and comments. */
     public static Set<String> anywhereIn(String text) {
         return NAME.matcher(text)
                 .results()

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 
 /**
  * Finds the executable comments that MariaDB skips: those for MySQL 5.7 and later, and those for a version that no
- * MariaDB has reached. {@link SqlTokens} would take their content for SQL. Stateless.
+ * MariaDB release has reached. {@link SqlTokens} would otherwise treat their content as SQL. Stateless.
  *
  * @see <a href="https://mariadb.com/kb/en/comment-syntax/">manual</a>
  */
@@ -15,7 +15,7 @@ public final class VersionComments {
 
     private VersionComments() {}
 
-    /** {@code sql} with ordinary comments of the same length in their place. */
+    /** Replaces each executable comment that MariaDB skips with an ordinary comment of the same length. */
     public static String asMariaDbReads(String sql, boolean backslashEscapes) {
         Matcher marker = SKIPPED_MARKER.matcher(sql);
         if (!marker.find()) {

@@ -1,4 +1,4 @@
-/** Reads SQL text as far as replication has to understand it. Nothing here talks to an engine. */
+/** Parses SQL text to the extent that replication requires. No class in this package connects to an engine. */
 @NullMarked
 package io.shareddb.engine.mysql.sql;
 

@@ -9,9 +9,10 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * zstd at its fastest level, for what large transactions write into the log. Row events shrink to a third or less, and
- * with them the work of encryption, checksums, network and disks on all nodes. Native code, so it is as fast at the
- * first transaction as later. Stateless.
+ * Compresses the events of large transactions for the log, with zstd at its fastest level. Stateless.
+ *
+ * <p>Row events shrink to a third of their size or less, which reduces the work of encryption, checksums, the network
+ * and the disks on all nodes. The library is native code, so it needs no warm-up.
  */
 public final class EventCompression {
     private static final int LEVEL = 1;
@@ -19,9 +20,9 @@ public final class EventCompression {
     private EventCompression() {}
 
     /**
-     * Loads the native code: without it this node could not read the log.
+     * Loads the native library, without which this node cannot read the log.
      *
-     * @throws IllegalStateException if this machine does not let it, with what to do
+     * @throws IllegalStateException if the library cannot be loaded; the message includes a remedy
      */
     public static void load() {
         try {
@@ -35,11 +36,11 @@ public final class EventCompression {
         }
     }
 
-    /** A compressed copy; empty if it would not be shorter. {@code events} stays as it is. */
+    /** Returns a compressed copy, or empty if the copy would not be shorter. Does not modify {@code events}. */
     public static Optional<ByteBuffer> compress(ByteBuffer events) {
         int length = events.remaining();
         ByteBuffer source = onHeap(events);
-        // From a pool: as much as the events again would be thrown away for each fragment.
+        // Use a pooled buffer. Otherwise, each fragment would produce garbage of the same size as its events.
         ByteBuf target = PooledByteBufAllocator.DEFAULT.heapBuffer((int) Zstd.compressBound(length));
         try {
             int count = (int) Zstd.compressByteArray(
@@ -62,9 +63,9 @@ public final class EventCompression {
     }
 
     /**
-     * The events that {@link #compress} got; {@code compressed} stays as it is.
+     * Decompresses the result of {@link #compress}. Does not modify {@code compressed}.
      *
-     * @throws LogCorruptException if they are not {@code length} bytes
+     * @throws LogCorruptException if the data is corrupt or does not decompress to {@code length} bytes
      */
     public static ByteBuffer decompress(ByteBuffer compressed, int length) {
         byte[] target = new byte[length];
@@ -81,7 +82,10 @@ public final class EventCompression {
         }
     }
 
-    /** The same bytes in an array that can be reached; those of a read-only buffer cannot. */
+    /**
+     * Returns the bytes in a buffer with an accessible array. A buffer without one, such as a read-only buffer, is
+     * copied.
+     */
     private static ByteBuffer onHeap(ByteBuffer bytes) {
         return bytes.hasArray()
                 ? bytes

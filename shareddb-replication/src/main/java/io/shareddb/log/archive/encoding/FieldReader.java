@@ -5,13 +5,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads the fields of an archive record: integers are big endian, {@code text} and {@code bytes} are an {@code int<4>}
- * length and so many bytes (UTF-8). Every length is checked before anything is allocated. One thread.
+ * Reads the fields of an archive record. Integers are big endian. A {@code text} (UTF-8) or {@code bytes} field is
+ * prefixed with its length as {@code int<4>}. Every length is validated before anything is allocated. Not thread-safe.
  */
 public final class FieldReader {
     private final ByteBuffer source;
 
-    /** {@code source} keeps its own position and limit. */
+    /** Creates a reader that does not change the position or the limit of {@code source}. */
     public FieldReader(ByteBuffer source) {
         this.source = source.duplicate();
     }
@@ -35,7 +35,7 @@ public final class FieldReader {
         return StandardCharsets.UTF_8.decode(bytes()).toString();
     }
 
-    /** A read-only view of the bytes. */
+    /** Reads a length-prefixed field and returns a read-only view of its bytes. */
     public ByteBuffer bytes() {
         int length = int4();
         require(length);

@@ -3,7 +3,7 @@ package io.shareddb.log.archive.encoding;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Writes what {@link FieldReader} reads; grows as needed. One thread. */
+/** Writes fields in the format of {@link FieldReader} to a buffer that grows as needed. Not thread-safe. */
 public final class FieldWriter {
     private ByteBuffer target;
 
@@ -30,14 +30,14 @@ public final class FieldWriter {
         return bytes(StandardCharsets.UTF_8.encode(value));
     }
 
-    /** {@code value} keeps its position and limit. */
+    /** Writes a length-prefixed field without changing the position or the limit of {@code value}. */
     public FieldWriter bytes(ByteBuffer value) {
         int4(value.remaining());
         room(value.remaining()).put(value.duplicate());
         return this;
     }
 
-    /** What was written; this writer is not used afterwards. */
+    /** Returns the written bytes. The writer must not be used afterwards. */
     public ByteBuffer finish() {
         return target.flip();
     }

@@ -1,4 +1,7 @@
-/** The field encoding and the compression of the archive's stored records. Public only for the archive's use. */
+/**
+ * The field encoding and the compression of the archive's stored records. The types are public only so that the archive
+ * can use them.
+ */
 @NullMarked
 package io.shareddb.log.archive.encoding;
 

@@ -7,7 +7,7 @@ import io.shareddb.protocol.wire.Bytes;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** {@code SHOW CREATE USER} as MariaDB 10.11 and 11.4 and MySQL 9.7 write it. */
+/** Parses the output of {@code SHOW CREATE USER} from MariaDB 10.11, MariaDB 11.4 and MySQL 9.7. */
 class AccountReaderTest {
     private static final String HASH = "*3FBEFEC33FD8E842761B011670846D73057E67BE";
 

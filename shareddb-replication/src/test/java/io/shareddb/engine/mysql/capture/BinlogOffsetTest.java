@@ -29,7 +29,8 @@ class BinlogOffsetTest {
     @Test
     void believesWhatEventsSay() {
         offset.rotate("bin.000001", 4);
-        offset.advance(event(250, 0)); // a format description, then the engine skips what we have
+        // After the format description, the engine skips events that were already captured.
+        offset.advance(event(250, 0));
         offset.correct(event(43, 1_000_000));
         expect(1_000_000);
         offset.advance(event(10, 3_900_000_000L));

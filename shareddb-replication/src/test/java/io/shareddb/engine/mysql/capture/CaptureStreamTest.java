@@ -16,14 +16,17 @@ import org.junit.jupiter.api.Test;
 class CaptureStreamTest {
     private static final MariaDbFamily FAMILY = new MariaDbFamily();
 
-    /** A transaction of an 11.4.5 engine: GTID 0-1-5 and XID, each in a packet. */
+    /** A transaction recorded from an 11.4.5 engine: GTID 0-1-5 and XID, each in its own packet. */
     private static final String[] TRANSACTION = {
         "00ef00" + "1c7e036b" + "a2" + "01000000" + "2a000000" + "c8040000" + "0800" + "0500000000000000" + "00000000"
                 + "0c" + "000000000000" + "edbe9af1",
         "00ef01" + "1c7e036b" + "10" + "01000000" + "1f000000" + "6f050000" + "0000" + "3700000000000000" + "90d77b8d"
     };
 
-    /** Has no room for the first fragment; {@code roomAfter}: another thread made some before reading was stopped. */
+    /**
+     * A listener that has no capacity for the first fragment. With {@code roomAfter}, it simulates another thread that
+     * frees capacity before reading is paused.
+     */
     private record Full(boolean roomAfter) implements CaptureStream.Owner {
         @Override
         public boolean onFragment(CaptureStream stream, Fragment fragment, @Nullable CapturedTransaction complete) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Engines that are not there or do not speak; the rest is tested with real ones. */
+/** Tests engines that are unreachable or do not speak the protocol. All other cases are tested against real engines. */
 class CaptureTest {
     private static final MariaDbFamily FAMILY = new MariaDbFamily();
 

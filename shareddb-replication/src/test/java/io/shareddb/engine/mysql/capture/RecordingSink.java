@@ -7,7 +7,10 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes down what a decoder finds: {@code type[!]:hex} for each event. */
+/**
+ * Records the output of a decoder: the type of each event in hexadecimal, followed by {@code !} if an acknowledgement
+ * is requested, and the bytes of the event.
+ */
 final class RecordingSink implements EventSink {
     final List<String> events = new ArrayList<>();
     final List<byte[]> contents = new ArrayList<>();

@@ -24,7 +24,7 @@ import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 
 class StreamDecoderTest {
-    /** From an 11.4.5 engine. */
+    /** Recorded from an 11.4.5 engine. */
     private static final String FAKE_ROTATE = "00ef00" // OK, semi-sync, no ACK
             + "00000000" + "04" + "01000000" + "2d000000" + "00000000" + "2000" // header
             + "1d01000000000000" + "7069642d62696e2e303030303031" // 0x11d, "pid-bin.000001"
@@ -51,7 +51,7 @@ class StreamDecoderTest {
         return out;
     }
 
-    /** An event with a right checksum as a payload. */
+    /** Returns a payload that contains an event with a valid checksum. */
     private static ByteBuf payload(int type, byte[] body, boolean acknowledge) {
         ByteBuf event = Unpooled.buffer();
         new EventHeader(1, type, 1, EventHeader.BYTES + body.length + 4L, 0, 0).write(event);
@@ -142,7 +142,8 @@ class StreamDecoderTest {
 
     @Test
     void eventsOfSeveralPacketsArePassedOnPieceByPiece() {
-        int full = 0xffffff - 3 - EventHeader.BYTES - 4; // the payload fills its packet exactly: an empty one follows
+        // The payload fills its packet exactly, so an empty packet follows.
+        int full = 0xffffff - 3 - EventHeader.BYTES - 4;
         for (int length : new int[] {full - 1, full, full + 1, 2 * 0xffffff - 26, 2 * 0xffffff}) {
             byte[] body = new byte[length];
             Arrays.fill(body, (byte) 'x');
@@ -200,7 +201,7 @@ class StreamDecoderTest {
         for (int i = 0; i < 2000; i++) {
             byte[] bytes = new byte[random.nextInt(200)];
             random.nextBytes(bytes);
-            if (bytes.length > 30) { // often a packet that begins well
+            if (bytes.length > 30) { // Give most inputs a valid packet start.
                 bytes[0] = (byte) (bytes.length - 4);
                 bytes[1] = 0;
                 bytes[2] = 0;

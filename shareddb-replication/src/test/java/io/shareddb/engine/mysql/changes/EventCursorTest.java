@@ -72,7 +72,7 @@ class EventCursorTest {
         return ByteBufUtil.getBytes(event.writeBytes(bodyAndChecksum));
     }
 
-    /** A transaction whose pieces are preceded by unrelated bytes in their buffers. */
+    /** A transaction whose chunks are preceded by unrelated bytes in their buffers. */
     private static final class Stored implements TransactionRecord {
         private static final int PADDING = 32;
 

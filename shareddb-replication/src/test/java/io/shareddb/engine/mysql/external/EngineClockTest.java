@@ -12,7 +12,7 @@ class EngineClockTest {
                 .startsWith("its clock is 59 s ahead of");
     }
 
-    /** An answer that takes long says less about when it was given. */
+    /** A slow response makes it less certain when the engine read its clock. */
     @Test
     void slowAnswerIsNone() {
         assertThat(EngineClock.problem(100_000, 100_100, 100_200)).isEmpty();

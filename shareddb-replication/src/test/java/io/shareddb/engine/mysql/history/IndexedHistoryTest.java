@@ -32,9 +32,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Searches give the same with an index, without one, and with a damaged one. */
+/** Verifies that searches return the same results with an index, without an index, and with a damaged index. */
 class IndexedHistoryTest {
-    private static final int TRANSACTIONS = 9_000; // two blocks and a rest
+    private static final int TRANSACTIONS = 9_000; // two full blocks and a partial one
     private static final Duration PATIENT = Duration.ofMinutes(5);
     private static final CommitMarker MARKER = new CommitMarker("a".repeat(32));
 
@@ -195,7 +195,7 @@ class IndexedHistoryTest {
         }
     }
 
-    /** Rows of {@code d.TABLE}, which has a name of one letter and an INT as its key. */
+    /** Returns the events that insert rows into {@code d.TABLE}. The table has a one-letter name and an INT key. */
     private static ByteBuf insert(String table, int firstKey, int count) {
         Bytes map = Bytes.hex(
                 "0100000000000000" + "016400" + "01" + Bytes.utf8(table).toHex() + "00" // id, flags, names

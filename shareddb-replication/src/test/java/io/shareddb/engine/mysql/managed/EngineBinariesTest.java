@@ -10,7 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Programs that only say their version. */
+/** Tests engine detection with fake executables that only print a version. */
 class EngineBinariesTest {
     private static final String MYSQL = "mysqld  Ver 9.7.4-2 for Linux on x86_64 ((Debian))";
 
@@ -35,7 +35,7 @@ class EngineBinariesTest {
         assertThatThrownBy(() -> EngineBinaries.installed(other)).hasMessageContaining("expected: MariaDB or MySQL");
     }
 
-    /** The engine takes that option in the first place only. */
+    /** The engine accepts {@code --no-defaults} only as its first option. */
     @Test
     void scriptThatLeavesOutDefaultsItselfIsNotToldTo() throws Exception {
         EngineBinaries wrapped = EngineBinaries.installed(program("mysqld", MYSQL, "exec mysqld --no-defaults"));

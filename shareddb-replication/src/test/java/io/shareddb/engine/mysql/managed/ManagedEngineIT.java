@@ -74,10 +74,7 @@ class ManagedEngineIT {
         assertThat(directory.resolve("engine.pid")).doesNotExist();
     }
 
-    /**
-     * A change of definitions that was interrupted is finished, and written to the binlog, before anybody can be
-     * connected.
-     */
+    /** Crash recovery completes interrupted DDL and writes it to the binlog before any replica can connect. */
     @Test
     void recoveryWaitsForNobodysAcknowledgement() throws Exception {
         try (TestEngine engine = new TestEngine(TestEngine.config(directory))) {
@@ -142,8 +139,7 @@ class ManagedEngineIT {
     @Test
     void endsTheEngineOfAnOperatorThatWasKilled() throws Exception {
         TestEngine first = TestEngine.started(directory);
-        // What an operator's death leaves: the process, but neither lock nor memory of it. Another folder name, same
-        // data.
+        // The running engine stands in for an orphan. The unrelated process must survive.
         Process left = new ProcessBuilder("sleep", "60").start();
         try {
             long pid = first.process().pid();

@@ -209,7 +209,7 @@ class BinlogServerTest {
         replica.reading(false);
         long[] before = {-1, 0};
         await("the relay to wait", () -> {
-            before[1] = relay.served() == before[0] ? before[1] + 1 : 0; // how often it was the same
+            before[1] = relay.served() == before[0] ? before[1] + 1 : 0; // consecutive polls without progress
             before[0] = relay.served();
             return before[1] > 50;
         });
@@ -223,7 +223,7 @@ class BinlogServerTest {
             events += word.startsWith("event") ? 1 : 0;
             files += word.equals("rotate") ? 1 : 0;
         }
-        assertThat(files).isGreaterThan(10); // of 1 MB each
+        assertThat(files).isGreaterThan(10); // 1 MB per file
         await("served", () -> relay.served() == 40);
     }
 }

@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Sessions that insert, change and delete rows by their column {@code n}, until this is closed. */
+/** Runs sessions that insert, update and delete rows by their column {@code n} until it is closed. */
 final class ConcurrentWriters implements AutoCloseable {
     private static final int WRITERS = 2;
     private static final int VALUES = 40;
@@ -26,7 +26,7 @@ final class ConcurrentWriters implements AutoCloseable {
         }
     }
 
-    /** Returns after some more transactions. */
+    /** Waits until several more transactions have run. */
     void awaitProgress() {
         int wanted = attempts.get() + 4 * WRITERS;
         ReplicationFixture.await("writers", () -> attempts.get() >= wanted);

@@ -33,7 +33,7 @@ final class DefinitionCases {
                 .split(" \\| ", -1));
     }
 
-    /** Equal UUIDs get equal numbers, so that two runs can be compared. */
+    /** Replaces each distinct UUID with a number, so that two runs can be compared. */
     static List<String> withNumberedUuids(List<String> lines) {
         Map<String, String> numbers = new HashMap<>();
         return lines.stream()

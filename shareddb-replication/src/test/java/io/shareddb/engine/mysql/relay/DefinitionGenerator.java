@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Tables with a column {@code n}, and changes of them, put together by chance. Many changes do not fit their table;
- * those that fail must leave all engines alike as well. One thread.
+ * Generates random tables with a column {@code n}, and random changes to them. Many changes are invalid for their
+ * table, but failed changes must also leave all engines identical. Not thread-safe.
  */
 final class DefinitionGenerator {
     private static final List<String> TABLES = List.of(
@@ -33,7 +33,7 @@ final class DefinitionGenerator {
             "JSON DEFAULT (JSON_ARRAY(n))",
             "TEXT CHARACTER SET utf8 DEFAULT 'x'");
 
-    /** {@code ?} stands for the name of a column. */
+    /** Clauses of {@code ALTER TABLE}, in which {@code ?} is a placeholder for a column name. */
     private static final List<String> CHANGES = List.of(
             "DROP ?",
             "MODIFY ? VARCHAR(200)",

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Definitions leave the same rows on a leader and its follower. {@code -Dshareddb.definitions.random=1000} tries more
- * than the usual few that are put together by chance, {@code -Dshareddb.definitions.seed} repeats a run.
+ * Verifies that DDL leaves the same rows on a leader and its follower. {@code -Dshareddb.definitions.random=1000} runs
+ * more random cases than the default, and {@code -Dshareddb.definitions.seed} repeats a run.
  */
 class DefinitionIT {
     private static final Logger log = LoggerFactory.getLogger(DefinitionIT.class);
@@ -161,7 +161,7 @@ class DefinitionIT {
         }
     }
 
-    /** The errors of a case, and what it leaves. */
+    /** Runs a case, and returns its errors and the resulting tables. */
     private static List<String> outcome(ReplicationFixture fixture, TestEngine leader, String line, boolean replicated)
             throws SQLException {
         List<String> outcome = new ArrayList<>();
@@ -186,13 +186,13 @@ class DefinitionIT {
         return DefinitionCases.withNumberedUuids(outcome);
     }
 
-    /** The follower begins when the leader has long had other values again. */
+    /** The follower starts long after the leader has changed the variables again. */
     @Test
     void appliersHaveTheGlobalVariablesOfEachDefinition() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
             TestEngine leader = fixture.leader();
             Engine administration = leader.administration();
-            administration.prepareToLead(1); // from now on it notices changes
+            administration.prepareToLead(1); // starts tracking variable changes
             run(leader, "CREATE DATABASE d", "CREATE TABLE d.t (n INT PRIMARY KEY)", "INSERT INTO d.t VALUES (1)");
             for (int digits : List.of(9, 2, 4)) {
                 run(leader, "SET GLOBAL div_precision_increment = " + digits);
@@ -253,7 +253,7 @@ class DefinitionIT {
                 session.unwrap(JdbcConnection.class).changeUser("app", "pw");
                 String outcome = attempt(fixture, session, "ALTER TABLE d.t ADD u CHAR(36) DEFAULT (UUID())");
 
-                assertThat(outcome).matches("[^-]*( -- .*privilege TRIGGER.*)?"); // refused before 11.4
+                assertThat(outcome).matches("[^-]*( -- .*privilege TRIGGER.*)?"); // rejected before 11.4
                 assertThat(leader.value("SELECT version FROM d.t"))
                         .as("a trigger that the account cannot see")
                         .isEqualTo("1");
@@ -261,14 +261,14 @@ class DefinitionIT {
         }
     }
 
-    /** Ids that were rolled back are used up on the leader alone. */
+    /** Removes the auto-increment counters, because rolled-back inserts consume ids only on the leader. */
     private static List<String> withoutCounters(List<String> content) {
         return content.stream()
                 .map(line -> line.replaceFirst(" AUTO_INCREMENT=\\d+", ""))
                 .toList();
     }
 
-    /** Returns the statement, with its error if it has failed. */
+    /** Executes DDL and returns the statement, followed by its error if it failed. */
     private static String attempt(ReplicationFixture fixture, Connection session, String sql) {
         try {
             define(fixture, session, sql);
@@ -279,14 +279,17 @@ class DefinitionIT {
         }
     }
 
-    /** The leader's engine has {@code a} before {@code b}, which commits first and so comes first elsewhere. */
+    /**
+     * Inserts two rows in opposite physical orders. The leader stores {@code a} before {@code b}, but {@code b} commits
+     * first and therefore comes first on followers.
+     */
     private static void inAnotherOrder(TestEngine leader, Connection session) throws SQLException {
         run(session, "CREATE TABLE unordered (v VARCHAR(9))", "BEGIN", "INSERT INTO unordered VALUES ('a')");
         run(leader, "INSERT INTO d.unordered VALUES ('b')");
         run(session, "COMMIT");
     }
 
-    /** Text that is put together at run time gives the same rows, or is refused before anything has happened. */
+    /** Verifies that dynamic SQL either produces the same rows or is rejected before it changes anything. */
     private static void atRunTime(ReplicationFixture fixture, Connection session) throws SQLException {
         run(session, "CREATE TABLE late (n INT)", "INSERT INTO late VALUES (1), (2)", "SET @t = 'late'");
         define(fixture, session, "EXECUTE IMMEDIATE CONCAT('ALTER TABLE ', @t, ' ADD u CHAR(36) DEFAULT (UUID())')");
@@ -319,7 +322,7 @@ class DefinitionIT {
         }
     }
 
-    /** Left to itself, the engine would keep the row that is rolled back. */
+    /** Rolls back inserts during a table copy. Without the rewrite, the engine would keep the rolled-back row. */
     private static void rollBackDuringCopy(ReplicationFixture fixture, TestEngine leader, Connection session)
             throws SQLException {
         run(session, "CREATE TABLE parts (n INT PRIMARY KEY) PARTITION BY HASH (n) PARTITIONS 2");
@@ -344,7 +347,8 @@ class DefinitionIT {
                 writers.awaitProgress();
                 define(fixture, session, "ALTER TABLE busy" + i + " ADD id SERIAL");
             }
-            run(session, "ALTER TABLE busy" + i + " MODIFY id BIGINT NOT NULL"); // no counter to compare
+            // removes the counter from the comparison
+            run(session, "ALTER TABLE busy" + i + " MODIFY id BIGINT NOT NULL");
         }
     }
 
@@ -366,7 +370,7 @@ class DefinitionIT {
             try {
                 define(fixture, session, sql);
             } catch (SQLException refused) {
-                assertThat(refused.getMessage()).as(sql).contains("Shared DB cannot"); // and left nothing behind
+                assertThat(refused.getMessage()).as(sql).contains("Shared DB cannot"); // and has changed nothing
             }
         }
     }
@@ -458,7 +462,10 @@ class DefinitionIT {
         }
     }
 
-    /** Add a new variable to the list with what it does to definitions, and to the dialect if it does something. */
+    /**
+     * If this test fails, add the new variable to the list with its effect on DDL. If it has an effect, also add it to
+     * the dialect.
+     */
     @Test
     void everySessionVariableIsKnown() throws Exception {
         String list = "session-variables-" + EngineUnderTest.family().name() + ".txt";
@@ -493,12 +500,15 @@ class DefinitionIT {
         }
     }
 
-    /** What the leader's node does with a client's statement. */
+    /** Rewrites and executes a client's statement as the leader does. */
     private static void define(ReplicationFixture fixture, Connection session, String sql) throws SQLException {
         run(session, rewriting(fixture.family.definitions(), session, sql).sql());
     }
 
-    /** Definitions and rows; of tables without a key, the order of rows is each engine's own. */
+    /**
+     * Returns the table definitions and rows. Rows are sorted, because their order in tables without a key differs
+     * between engines.
+     */
     private static List<String> content(TestEngine engine) throws SQLException {
         List<String> content = new ArrayList<>();
         for (var table : engine.query(

@@ -41,7 +41,7 @@ class EventStreamTest {
         client.finishAndReleaseAll();
     }
 
-    /** What the engine gets: events, checked for their checksum. */
+    /** Returns the events that the engine receives, after verifying their checksums. */
     private List<byte[]> received() throws Exception {
         packets.flush();
         for (ByteBuf sent = channel.readOutbound(); sent != null; sent = channel.readOutbound()) {

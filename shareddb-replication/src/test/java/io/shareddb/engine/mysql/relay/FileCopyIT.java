@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies of a follower's files, taken while clients write, and what comes after them from the log. */
+/** Tests file snapshots of a follower that are taken while clients write, and the catch-up from the log afterwards. */
 class FileCopyIT {
     private static final List<String> DEFINITIONS = List.of(
             "SHOW CREATE TABLE shop.t",
@@ -50,7 +50,7 @@ class FileCopyIT {
             makeSchema(leader);
             target.execute(
                     EngineUnderTest.isMySql() ? "SET GLOBAL super_read_only=0" : "DO 1", "CREATE DATABASE leftover");
-            for (int round = 0; round < 2; round++) { // the second time over a first copy
+            for (int round = 0; round < 2; round++) { // the second round overwrites the first snapshot
                 Path copy = copyWhileClientsWrite(leader, follower, directory.resolve("copy" + round));
                 EnginePosition position = load(target, copy);
                 assertThat(position).isNotEqualTo(fixture.archive.committed().position());

@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Accounts with everything that MySQL knows of them. Stateless. */
+/** Sample accounts that use all of MySQL's account features. Stateless. */
 final class MySqlAccountSample {
-    /** For a leader with the tables of {@link SnapshotIT}. */
+    /** The statements to run on a leader that has the tables of {@link SnapshotIT}. */
     static final String[] STATEMENTS = {
         "SET GLOBAL partial_revokes=ON",
         "CREATE ROLE writer",
@@ -41,7 +41,7 @@ final class MySqlAccountSample {
         "CREATE USER ''@localhost"
     };
 
-    /** {@code root} is made on each engine by itself, with a salt of its own. */
+    /** Selects the client accounts. {@code root} is excluded, because each engine creates it with a different salt. */
     private static final String CLIENTS = " WHERE User NOT IN"
             + " ('mysql.sys','mysql.session','mysql.infoschema','shareddb_operator','root') ORDER BY User, Host";
 
@@ -61,7 +61,7 @@ final class MySqlAccountSample {
 
     private MySqlAccountSample() {}
 
-    /** All rows about clients' accounts. */
+    /** Returns all rows that describe client accounts. */
     static List<List<@Nullable String>> content(TestEngine engine) throws SQLException {
         List<List<@Nullable String>> content = new ArrayList<>();
         for (String query : QUERIES) {
@@ -72,7 +72,7 @@ final class MySqlAccountSample {
         return content;
     }
 
-    /** Both passwords of an account are good. */
+    /** Asserts that both passwords of a dual-password account are accepted. */
     static void assertLogins(TestEngine engine) throws SQLException {
         for (String password : List.of("old", "new")) {
             try (Connection connection = TestConnections.of(

@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Engines that share one log in memory: one of them leads, the others follow. One test's thread. */
+/** A group of engines that share one in-memory log, with one leader and any number of followers. Test thread only. */
 final class ReplicationFixture implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -58,7 +58,7 @@ final class ReplicationFixture implements AutoCloseable {
         this(directory, EngineUnderTest.family());
     }
 
-    /** For tests that start no engine. */
+    /** Creates a fixture for tests that start no engine. */
     ReplicationFixture(Path directory, MySqlFlavor family) {
         this.directory = directory;
         this.family = family;
@@ -73,14 +73,14 @@ final class ReplicationFixture implements AutoCloseable {
         return engine;
     }
 
-    /** A new engine, in folder {@code a}, that leads in term 1. */
+    /** Starts an engine in the directory {@code a}, and makes it the leader of term 1. */
     TestEngine leader() throws Exception {
         TestEngine leader = engine(directory.resolve("a"));
         var unused = lead(leader, 1);
         return leader;
     }
 
-    /** A new engine, in folder {@code b}, that follows. */
+    /** Starts an engine in the directory {@code b}, and makes it a follower. */
     TestEngine follower() throws Exception {
         TestEngine follower = engine(directory.resolve("b"));
         follow(follower, relay());
@@ -91,7 +91,7 @@ final class ReplicationFixture implements AutoCloseable {
         return relay(RelayConfig.onLoopback());
     }
 
-    /** Feeds the engine that {@link #follow}s it. */
+    /** Starts a relay for the engine that is later passed to {@link #follow}. */
     BinlogServer relay(RelayConfig config) throws Exception {
         AtomicReference<@Nullable TestEngine> fed = new AtomicReference<>();
         BinlogServer relay = relay(config, new AppliedWait() {
@@ -115,7 +115,7 @@ final class ReplicationFixture implements AutoCloseable {
         return relay;
     }
 
-    /** The engine has applied everything. */
+    /** Promotes {@code engine}, which must have applied all transactions. */
     Capture lead(TestEngine engine, long term) throws Exception {
         Capture previous = capture;
         if (previous != null) {
@@ -137,7 +137,7 @@ final class ReplicationFixture implements AutoCloseable {
         return next;
     }
 
-    /** From where its own position says, or from what it wrote as a leader. */
+    /** Starts replication at the engine's applied position, including any transactions that it wrote as a leader. */
     void follow(TestEngine engine, BinlogServer relay) {
         EngineState state = engine.administration().state();
         var own = state.originated()
@@ -182,7 +182,7 @@ final class ReplicationFixture implements AutoCloseable {
         }
     }
 
-    /** Checksums of all tables of the clients. */
+    /** Returns the checksums of all user tables. */
     static Map<String, String> checksums(TestEngine engine) throws SQLException {
         Map<String, String> sums = new TreeMap<>();
         for (var row :

@@ -31,11 +31,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real engines around an in-memory log: capture, archive and relay together. */
+/** Tests capture, archive and relay together, with real engines and an in-memory log. */
 class ReplicationIT {
     private static final String ROW_OF_20_MB = "INSERT INTO shop.large VALUES (1, REPEAT('x', 20000000))";
 
-    /** What MySQL has no word for. */
+    /** Syntax that MySQL does not support. */
     private static final List<String> MARIADB_ONLY = List.of("SEQUENCE", "VALUE FOR");
 
     private static final int CLIENTS = 12;
@@ -62,7 +62,7 @@ class ReplicationIT {
             assertThat(capture.timings().log().getTotalCount())
                     .isEqualTo(fixture.archive.committed().seq());
 
-            // the same again, from the archive, into an engine that comes late
+            // An engine that joins late receives the same transactions from the archive.
             TestEngine late = fixture.engine(directory.resolve("c"));
             fixture.follow(late, fixture.relay());
             fixture.awaitApplied(late);
@@ -71,8 +71,8 @@ class ReplicationIT {
     }
 
     /**
-     * A definition must not be taken for applied before what was committed before it: rows are there when their
-     * position is.
+     * DDL must not count as applied before the transactions that committed earlier. Rows must be visible once their
+     * position is reported as applied.
      */
     @Test
     void whatIsSaidToBeAppliedIsThere() throws Exception {
@@ -215,7 +215,7 @@ class ReplicationIT {
                 "LOAD DATA INFILE '" + file + "' INTO TABLE shop.loaded CHARACTER SET utf8mb4");
     }
 
-    /** One transaction of several megabytes in many events. */
+    /** Commits one transaction of several megabytes that consists of many events. */
     private static void manyRows(TestEngine leader) throws SQLException {
         try (Connection connection = leader.asClient()) {
             connection.setAutoCommit(false);
@@ -265,7 +265,7 @@ class ReplicationIT {
             commit.get(10, TimeUnit.SECONDS);
             assertThat(leader.value("SELECT COUNT(*) FROM shop.t")).isEqualTo("1");
 
-            // the connection is lost before the commit, which is then in the log when the capture is back
+            // The capture loses its connection before the commit, and the commit succeeds after it reconnects.
             CompletableFuture<Void> second = background(leader, "INSERT INTO shop.t VALUES (2)");
             await("append", () -> fixture.log.waiting() > 0);
             dropCapture(leader);
@@ -319,7 +319,7 @@ class ReplicationIT {
             Load load = new Load(leader, 4);
             for (int round = 1; round <= 3; round++) {
                 load.awaitMore(50);
-                dropCapture(leader); // the capture makes a new one
+                dropCapture(leader); // the capture reconnects
                 load.awaitMore(50);
                 follower.process().kill();
                 load.awaitMore(50);
@@ -363,7 +363,7 @@ class ReplicationIT {
             fixture.follow(b, relayOfB);
             fixture.follow(c, relayOfC);
             run(a, "CREATE DATABASE shop", "CREATE TABLE shop.t(id INT PRIMARY KEY AUTO_INCREMENT, v TEXT)");
-            fixture.awaitApplied(c); // it is connected
+            fixture.awaitApplied(c); // ensures that c is connected
             String connection = connectionOf(c);
             TestEngine leader = a;
             for (int term = 2; term <= 5; term++) {
@@ -378,7 +378,7 @@ class ReplicationIT {
                 leader = next;
                 run(leader, "INSERT INTO shop.t(v) VALUES ('after')");
                 fixture.awaitApplied(c);
-                if (!EngineUnderTest.isMySql()) { // which counts them where performance_schema is on
+                if (!EngineUnderTest.isMySql()) { // MySQL counts heartbeats only with performance_schema
                     int heartbeats = heartbeats(c);
                     await("a heartbeat, whose place must fit", () -> heartbeats(c) > heartbeats);
                 }
@@ -397,7 +397,10 @@ class ReplicationIT {
                 + " WHERE variable_name = 'SLAVE_RECEIVED_HEARTBEATS'"));
     }
 
-    /** The id of the thread that holds the connection to the relay, and how often it connected. */
+    /**
+     * Returns the id of the thread that is connected to the relay and, on MariaDB, the number of its connections so
+     * far.
+     */
     private static String connectionOf(TestEngine engine) throws SQLException {
         if (EngineUnderTest.isMySql()) {
             return engine.query(
@@ -419,7 +422,7 @@ class ReplicationIT {
             run(leader, "CREATE DATABASE shop", "CREATE DATABASE shop2", "CREATE DATABASE shop3");
             BinlogServer relay =
                     fixture.relay(new RelayConfig("127.0.0.1", 0, 1 << 20, 1 << 20, Duration.ofMillis(300)));
-            if (EngineUnderTest.isMySql()) { // whose position cannot be said to be what it is not
+            if (EngineUnderTest.isMySql()) { // MySQL cannot be given a false position
                 follower.execute("SET GLOBAL super_read_only=0", "SET sql_log_bin=1", "CREATE DATABASE errant");
             }
             for (String position : EngineUnderTest.isMySql()
@@ -436,7 +439,7 @@ class ReplicationIT {
         }
     }
 
-    /** Sessions that insert one row after the other. */
+    /** Runs sessions that insert rows continuously. */
     private static final class Load {
         private final CompletableFuture<?>[] writers;
         private final AtomicLong written = new AtomicLong();

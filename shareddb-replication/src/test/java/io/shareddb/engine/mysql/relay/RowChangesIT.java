@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The history shows rows as the engine showed them. */
+/** Verifies that the history decodes rows to the same values that the engine returns. */
 class RowChangesIT {
     private static final List<String> COLUMNS = List.of(
             "t TINYINT, tu TINYINT UNSIGNED, s SMALLINT, su SMALLINT UNSIGNED, m MEDIUMINT, mu MEDIUMINT UNSIGNED",
@@ -110,7 +110,7 @@ class RowChangesIT {
                 .contains("DROP COLUMN vl");
     }
 
-    /** What one family alone has. */
+    /** Checks the column types that exist in only one flavor. */
     private static void special(ReplicationFixture fixture, Connection session) throws Exception {
         if (EngineUnderTest.family().name().toLowerCase(Locale.ROOT).contains("maria")) {
             run(session, "CREATE TABLE z (id INT PRIMARY KEY, c TEXT COMPRESSED, v VARCHAR(3000) COMPRESSED)");

@@ -30,9 +30,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Copies of a follower and of a leader, taken while clients write, and what comes after them from the log. */
+/**
+ * Tests snapshots of a follower and of a leader that are taken while clients write, and the catch-up from the log
+ * afterwards.
+ */
 class SnapshotIT {
-    private static final int KEPT = 30; // tables
+    private static final int KEPT = 30;
 
     @TempDir
     Path directory;
@@ -96,7 +99,7 @@ class SnapshotIT {
         }
     }
 
-    /** A client's work, again and again. */
+    /** One iteration of a client's workload. */
     private interface Step {
         void run(Statement statement, int number) throws SQLException;
     }
@@ -127,7 +130,7 @@ class SnapshotIT {
                     step.run(statement, written.incrementAndGet());
                 } catch (
                         SQLTransactionRollbackException
-                                e) { // as the engine likes: 10.11 does so with a DROP TABLE now and then
+                                e) { // 10.11 occasionally rolls back a DROP TABLE
                     statement.execute("ROLLBACK");
                 }
             }
@@ -151,7 +154,7 @@ class SnapshotIT {
         statement.execute("INSERT INTO shop.made_" + number % KEPT + " VALUES (1, " + number + ")");
     }
 
-    /** A copy that began again whenever a definition changes would never end here. */
+    /** A snapshot that restarted on every DDL statement would never complete in this test. */
     @Test
     void copyEndsWhileDefinitionsChangeAllTheTime() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
@@ -177,8 +180,8 @@ class SnapshotIT {
     }
 
     /**
-     * Such a change holds its table while it waits until the copy is done, so the copy must not begin before it has
-     * ended.
+     * ALTER TABLE holds its table lock while it waits for the snapshot, so the snapshot must not start before it has
+     * completed.
      */
     @Test
     void copyDoesNotComeToAStandstillWithATableThatIsBeingAltered() throws Exception {
@@ -200,14 +203,14 @@ class SnapshotIT {
                     .isEmpty());
             ByteArrayOutputStream copy = new ByteArrayOutputStream();
             assertTimeoutPreemptively(
-                    ReplicationFixture.LIMIT.dividedBy(2), // less than a wait for a lock
+                    ReplicationFixture.LIMIT.dividedBy(2), // shorter than the lock wait timeout
                     () -> follower.administration().snapshotSource().writeTo(copy, each -> {}));
             fixture.awaitApplied(follower);
             assertThat(checksums(follower)).isEqualTo(checksums(leader));
         }
     }
 
-    /** Of an engine that others run, anybody may read what is just being loaded. */
+    /** Any client of an external engine may read the tables while they are being loaded. */
     @Test
     void readersOfTheEngineThatIsLoadedHoldNothingUp() throws Exception {
         try (ReplicationFixture fixture = new ReplicationFixture(directory)) {
@@ -246,7 +249,7 @@ class SnapshotIT {
                 target.query("SELECT COUNT(v) FROM shop.read_meanwhile");
                 seen.incrementAndGet();
             } catch (SQLException e) {
-                assertThat(e.getMessage()).isNotNull(); // it is not there, or was just made
+                assertThat(e.getMessage()).isNotNull(); // the table is missing, or was just created
             }
         }
     }

@@ -26,8 +26,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A replica that only listens: each payload becomes a word. One test's thread. */
-@SuppressWarnings("FutureReturnValueIgnored") // a test that waits for an answer sees what failed
+/** A fake replica that records a short description of each payload that it receives. Test thread only. */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write fails the test that awaits the response
 final class TestReplica implements AutoCloseable {
     private static final int COM_QUERY = 3;
 
@@ -97,7 +97,7 @@ final class TestReplica implements AutoCloseable {
         return session;
     }
 
-    /** Sends a command and returns the first word of the answer. */
+    /** Sends a command, and returns the description of the first response payload. */
     String ask(Payload command) throws InterruptedException {
         send(command);
         return next();
@@ -128,7 +128,7 @@ final class TestReplica implements AutoCloseable {
         return received.isEmpty();
     }
 
-    /** Stops reading, or goes on. */
+    /** Pauses or resumes reading. */
     void reading(boolean value) {
         channel.config().setAutoRead(value);
     }

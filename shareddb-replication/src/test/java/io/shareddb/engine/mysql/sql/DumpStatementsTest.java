@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What dumps of whole servers hold of the cluster's own, as the dump programs write it. */
+/** Tests the statements on cluster-managed state in full server dumps, exactly as the dump programs write them. */
 class DumpStatementsTest {
     private static final StatementPolicy MARIADB = new MariaDbFamily().statements();
     private static final StatementPolicy MYSQL = new MySqlFamily().statements();

@@ -4,11 +4,14 @@ import io.shareddb.engine.mysql.flavor.StatementPolicy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks a policy for each entry of its table. */
+/** Tests a policy with an example statement for each entry of its refusal table. */
 public final class RefusalTableCheck {
     private RefusalTableCheck() {}
 
-    /** Statements of the table that {@code policy} does not refuse: because no hint is in them, say. */
+    /**
+     * Returns the example statements that {@code policy} fails to refuse, for instance because they contain no hint
+     * word.
+     */
     public static List<String> letThrough(RefusalTable table, StatementPolicy policy) {
         List<String> examples = new ArrayList<>();
         for (RefusalTable.Statement statement : table.statements()) {

@@ -6,13 +6,14 @@ import io.shareddb.engine.mysql.admin.GlobalVariables;
 import io.shareddb.engine.mysql.flavor.EngineAccess;
 import java.util.List;
 
-/** What an engine holds besides its own: names, and what shows that one of them was changed. */
+/** Lists the system tables that contain user data, and detects changes to an engine's catalog. */
 final class Catalog {
     /**
-     * Tables of {@code mysql} whose rows belong to the data: accounts, roles and grants as the engine stores them,
-     * routines and packages, events, foreign servers, time zones, global variables of the cluster. Copied as rows,
-     * which is exact within one series of versions: nothing is executed, so
-     * nothing depends on order, on the session, or on events that are past.
+     * The tables of {@code mysql} whose rows are user data: accounts, roles, grants, routines, packages, events,
+     * foreign servers, time zones and the cluster's global variables.
+     *
+     * <p>A snapshot copies these tables as rows, which is exact within one series. No statement is executed, so the
+     * result does not depend on the order, on the session, or on events whose schedule has passed.
      */
     static final List<String> SYSTEM_TABLES = List.of(
             "global_priv",
@@ -34,7 +35,10 @@ final class Catalog {
 
     private Catalog() {}
 
-    /** Which rows of a system table belong to the data: not those of the operator and the health check. */
+    /**
+     * Returns the condition that selects the user data in a system table. It excludes the accounts of the operator and
+     * the health check.
+     */
     static String condition(String systemTable) {
         return switch (systemTable) {
             case "global_priv", "db", "tables_priv", "columns_priv", "procs_priv", "proxies_priv", "roles_mapping" ->
@@ -43,7 +47,10 @@ final class Catalog {
         };
     }
 
-    /** Equal before and after if and only if no definition, account or routine was changed meanwhile. */
+    /**
+     * Returns a fingerprint of the catalog. Two fingerprints are equal if and only if no schema object, account or
+     * routine changed between them.
+     */
     static String fingerprint(AdminSession session) {
         StringBuilder all = new StringBuilder();
         for (String sql : List.of(

@@ -9,19 +9,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes changes of definitions wait, and nothing else: the engine's own lock for backups, on a connection of its own.
- * One thread.
+ * Blocks DDL, and no other statements, by holding the engine's backup lock on a dedicated connection. Not thread-safe.
  *
  * @see <a href="https://mariadb.com/kb/en/backup-stage/">BACKUP STAGE</a>
  */
 final class DefinitionLock implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DefinitionLock.class);
-    private static final int WAIT_SECONDS = 30; // for changes that are under way
+    private static final int WAIT_SECONDS = 30; // The time to wait for running DDL.
     private static final int PAUSE_MILLIS = 50;
 
     /**
-     * A change that is under way holds its table when it comes to wait for this lock, and who wants to look at that
-     * table waits, too. Appliers have a text only of statements that change definitions.
+     * Finds running DDL. Such a statement already holds its table when it starts to wait for this lock, so readers of
+     * that table would wait as well. Applier threads show a statement text only for DDL.
      */
     private static final String CHANGES =
             "SELECT 1 FROM information_schema.processlist WHERE state='Waiting for backup lock'"
@@ -34,7 +33,10 @@ final class DefinitionLock implements AutoCloseable {
         this.access = access;
     }
 
-    /** Goes on without it where it cannot be had: somebody takes a backup, or a change under way takes long. */
+    /**
+     * Acquires the lock if possible. Returns without the lock if another backup is running or if running DDL takes too
+     * long.
+     */
     void take() {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
         while (tryTake()) {
@@ -71,7 +73,7 @@ final class DefinitionLock implements AutoCloseable {
         }
     }
 
-    /** Lets them go on; idempotent. The end of the connection is the end of the lock. */
+    /** Releases the lock by closing its connection. Idempotent. */
     @Override
     public void close() {
         AdminSession held = session;

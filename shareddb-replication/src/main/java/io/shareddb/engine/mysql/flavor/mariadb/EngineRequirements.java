@@ -5,7 +5,7 @@ import io.shareddb.engine.mysql.admin.AdminSession;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Settings that every role needs: those of the start are checked, the others are made. */
+/** The settings that every role needs. Startup options are checked, and dynamic settings are applied. */
 final class EngineRequirements {
     private static final List<String> SETTINGS = List.of(
             "rpl_semi_sync_master_timeout=18446744073709551615",
@@ -18,7 +18,7 @@ final class EngineRequirements {
             "binlog_format=ROW",
             "binlog_row_image=FULL",
             "binlog_row_metadata=FULL",
-            "log_bin_compress=OFF", // it would hide rows and markers from the history
+            "log_bin_compress=OFF", // Compression would hide rows and markers from the history.
             "binlog_annotate_row_events=OFF");
 
     private EngineRequirements() {}

@@ -3,7 +3,7 @@ package io.shareddb.engine.mysql.flavor.mariadb;
 import io.shareddb.engine.mysql.flavor.AccountDialect;
 import java.util.Optional;
 
-/** Accounts of MariaDB. */
+/** The account dialect of MariaDB. */
 final class MariaDbAccountDialect implements AccountDialect {
     @Override
     public Optional<String> showHashes() {

@@ -9,8 +9,8 @@ import io.shareddb.protocol.wire.Payload;
 import java.util.List;
 
 /**
- * What a replica of MariaDB says: the position goes into a session variable, so file and place in the dump command do
- * not count.
+ * Requests the binlog as a MariaDB replica does. The position is passed in a session variable, so the engine ignores
+ * the file and offset in the dump command.
  */
 final class MariaDbCaptureDialect implements CaptureDialect {
     private static final int FIRST_EVENT = 4;

@@ -29,8 +29,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MariaDB's side of a role change. Nothing here enters the engine's binlog. Semi-sync is on in every role: appliers do
- * not wait for it, and a follower that is written to by mistake blocks instead of diverging.
+ * Performs role changes on MariaDB. None of these statements is written to the engine's binlog.
+ *
+ * <p>Semi-synchronous replication is enabled in every role. Appliers do not wait for it, and an accidental write on a
+ * follower blocks instead of making the follower diverge.
  */
 final class MariaDbEngine extends SqlEngine {
     private static final Terms TERMS = new Terms(
@@ -43,7 +45,7 @@ final class MariaDbEngine extends SqlEngine {
             "binlog_commit_wait_usec",
             false);
 
-    /** A position that is older than the engine's own binlog. */
+    /** The error for a position that is older than the engine's own binlog. */
     private static final int ERROR_OLDER_THAN_BINLOG = 1947;
 
     private static final int ERROR_STATEMENT_TIME = 1969;
@@ -60,7 +62,8 @@ final class MariaDbEngine extends SqlEngine {
                             "SELECT @@GLOBAL.gtid_slave_pos AS applied, @@GLOBAL.gtid_binlog_pos AS originated,"
                                     + " @@GLOBAL.read_only AS readonly")
                     .orElseThrow();
-            boolean held = ApplierLock.isTaken(session); // asked first: it is given back when the applier runs again
+            // Checked first, because the lock is released when the applier runs again.
+            boolean held = ApplierLock.isTaken(session);
             Optional<Map<String, @Nullable String>> slave = replication(session);
             return new EngineState(
                     MariaDbPosition.parse(AdminSession.text(own, "applied")),
@@ -112,8 +115,9 @@ final class MariaDbEngine extends SqlEngine {
     }
 
     /**
-     * Whoever calls has compared the engine with the log; this is the second alarm. The engine's own (1947) looks only
-     * at transactions of its present {@code server_id}, so the comparison is made here as well.
+     * Sets the position to follow from, after a second check for divergence. The caller has already compared the engine
+     * with the log. The engine's own check (error 1947) covers only transactions with its current {@code server_id}, so
+     * this method repeats the comparison.
      */
     private static void setPosition(AdminSession session, EnginePosition from) {
         Optional<MariaDbGtid> own = MariaDbPosition.parse(session.value("SELECT @@GLOBAL.gtid_binlog_pos"))
@@ -157,9 +161,10 @@ final class MariaDbEngine extends SqlEngine {
     }
 
     /**
-     * For an engine that was not started with {@code skip-slave-start}: if it comes back by itself, it would apply
-     * again what it wrote itself. And for one without {@code replicate-same-server-id}: sessions keep the
-     * {@code server_id} that they began with, and followers would pass over transactions that carry their own.
+     * Removes the replication configuration and closes all client sessions, which an external engine needs for two
+     * reasons. Without {@code skip-slave-start}, the engine would reapply its own transactions after a restart. Without
+     * {@code replicate-same-server-id}, followers would skip transactions that carry their own {@code server_id}, and
+     * sessions keep the id with which they started.
      */
     private static void leaveNothingOfTheFollower(AdminSession session) {
         session.execute("RESET SLAVE ALL");

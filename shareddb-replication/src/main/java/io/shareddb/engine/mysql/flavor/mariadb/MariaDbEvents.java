@@ -1,6 +1,6 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
-/** Types of binlog events. */
+/** The type codes of MariaDB's binlog events. */
 final class MariaDbEvents {
     static final int QUERY = 2;
     static final int STOP = 3;

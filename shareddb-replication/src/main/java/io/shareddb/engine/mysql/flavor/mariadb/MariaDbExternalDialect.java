@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of taking an external MariaDB. */
+/** Checks and configures an external MariaDB server for use in a cluster. */
 public final class MariaDbExternalDialect implements ExternalDialect {
-    /** What a managed engine has on its command line and can be set while the applier does not run. */
+    /** Command-line settings of a managed engine that can also be set at run time while the applier is stopped. */
     private static final List<String> SETTINGS = List.of(
             "slave_exec_mode=STRICT",
             "slave_run_triggers_for_rbr=NO",
@@ -52,12 +52,15 @@ public final class MariaDbExternalDialect implements ExternalDialect {
         return new MariaDbFamily();
     }
 
-    /** The {@code server_id} in a GTID grows with each epoch, and the sequence number with each transaction. */
+    /**
+     * Returns the latest GTID. Its {@code server_id} grows with each epoch, and its sequence number grows with each
+     * transaction.
+     */
     @Override
     public EngineProgress progress(AdminSession session) {
         Optional<MariaDbGtid> applied = lastGtid(session, "gtid_slave_pos");
         Optional<MariaDbGtid> written = lastGtid(session, "gtid_binlog_pos")
-                .filter(gtid -> gtid.server() != ServerIds.FOLLOWER); // errant transactions are no progress
+                .filter(gtid -> gtid.server() != ServerIds.FOLLOWER); // Errant transactions do not count as progress.
         return Stream.concat(applied.stream(), written.stream())
                 .max(Comparator.comparingLong(MariaDbGtid::server).thenComparingLong(MariaDbGtid::sequence))
                 .map(last -> new EngineProgress(
@@ -72,7 +75,7 @@ public final class MariaDbExternalDialect implements ExternalDialect {
 
     @Override
     public void writeLocally(AdminSession session, Runnable write) {
-        write.run(); // read_only does not apply to the operator's account
+        write.run(); // The operator's account is exempt from read_only.
     }
 
     @Override

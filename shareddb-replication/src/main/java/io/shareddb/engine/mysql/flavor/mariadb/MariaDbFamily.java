@@ -18,7 +18,7 @@ import io.shareddb.engine.mysql.sql.RuleBasedStatementPolicy;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.Gtid;
 
-/** MariaDB 10.6 and newer. */
+/** The flavor for MariaDB 10.6 and newer. */
 public final class MariaDbFamily implements MySqlFlavor {
 
     private static final AccountDialect ACCOUNTS = new MariaDbAccountDialect();

@@ -23,32 +23,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies the files of a follower while they stand still. InnoDB writes its files whenever it likes, but not without a
- * reason: when nothing is committed ({@code BACKUP STAGE BLOCK_COMMIT}, which readers do not notice), every changed
- * page has been written, and what was deleted is purged, then its log sequence number stays as it is. If it is the same
- * after copying as it was before, no page has changed between, and the files are of one instant. Else they are copied
- * again.
+ * Copies the data files of a follower while InnoDB is quiescent.
+ *
+ * <p>InnoDB can write its files at any time, but only if it has work to do. Its log sequence number (LSN) stays
+ * constant once commits are blocked, all dirty pages are flushed and deleted rows are purged. Commits are blocked with
+ * {@code BACKUP STAGE BLOCK_COMMIT}, which does not affect readers.
+ *
+ * <p>If the LSN is the same before and after copying, no page has changed and the files are consistent. Otherwise the
+ * copy is retried.
  *
  * @see <a href="https://mariadb.com/kb/en/backup-stage/">BACKUP STAGE</a>
  */
 final class MariaDbFileStage implements FileStage {
     private static final Logger log = LoggerFactory.getLogger(MariaDbFileStage.class);
     private static final int LOCK_SECONDS =
-            5; // a change of definitions that takes longer: rows can be copied beside it
+            5; // If DDL runs longer, a logical snapshot can be used.
     private static final int MAX_ATTEMPTS = 3;
-    private static final Duration PREPARATION = Duration.ofSeconds(20); // in which the applier works
-    private static final Duration REST_LIMIT = Duration.ofSeconds(60); // in which it waits
+    private static final Duration PREPARATION = Duration.ofSeconds(20); // The applier keeps running.
+    private static final Duration REST_LIMIT = Duration.ofSeconds(60); // The applier is blocked.
     private static final int POLL_MILLIS = 100;
     private static final int POLLS_AT_REST = 5;
     private static final int FEW_PAGES = 256;
 
-    /** Gives 1 unless the applier is idle, or already waits with the next DDL statement. */
+    /** A query that returns 1 unless the applier is idle or is already blocked on the next DDL statement. */
     private static final String APPLIER_IS_BUSY = """
             SELECT IFNULL(MAX(state NOT RLIKE '^(Waiting for work|Slave has read all)')
               AND NOT MAX(state = 'Waiting for backup lock' AND info IS NOT NULL), 0)
             FROM information_schema.processlist WHERE command IN ('Slave_SQL', 'Slave_worker')""";
 
-    /** Of this engine alone, beside its binlog and relay log. */
+    /** Files that belong to this node only and are not copied. The binlog and the relay log are excluded as well. */
     private static final Set<String> OWN =
             Set.of("master.info", "multi-master.info", "relay-log.info", "tc.log", "engine.pid", "ibtmp1");
 
@@ -70,7 +73,7 @@ final class MariaDbFileStage implements FileStage {
         check(access);
         try (AdminSession session = AdminSession.open(access.administration());
                 WrittenPages pages = new WrittenPages(session)) {
-            session.discardOnClose(); // the end of the connection is the end of the lock
+            session.discardOnClose(); // Closing the connection releases the lock.
             pages.writeAll();
             awaitFewPages(session, progress);
             session.execute("SET SESSION lock_wait_timeout=" + LOCK_SECONDS);
@@ -105,7 +108,7 @@ final class MariaDbFileStage implements FileStage {
      */
     private static void awaitRecordedDefinition(AdminSession session, Consumer<SnapshotProgress> progress) {
         String position = session.value("SELECT @@GLOBAL.gtid_slave_pos");
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LOCK_SECONDS); // a longer transaction changes rows
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LOCK_SECONDS); // A longer transaction is DML.
         while (System.nanoTime() - deadline < 0
                 && session.value(APPLIER_IS_BUSY).equals("1")
                 && session.value("SELECT @@GLOBAL.gtid_slave_pos").equals(position)) {
@@ -130,7 +133,10 @@ final class MariaDbFileStage implements FileStage {
         return String.valueOf(Path.of(path).getFileName());
     }
 
-    /** The applier goes on meanwhile, so that it has less to wait for afterwards. */
+    /**
+     * Waits until few dirty pages remain. The applier keeps running meanwhile, which shortens the time for which it is
+     * blocked later.
+     */
     private static void awaitFewPages(AdminSession session, Consumer<SnapshotProgress> progress) {
         long deadline = System.nanoTime() + PREPARATION.toNanos();
         while (Status.of(session).changedPages() > FEW_PAGES && System.nanoTime() < deadline) {
@@ -138,7 +144,7 @@ final class MariaDbFileStage implements FileStage {
         }
     }
 
-    /** @return the log sequence number, which did not change for some time */
+    /** Waits until no page is dirty and the log sequence number is stable, and returns that number. */
     private static String awaitRest(AdminSession session, Consumer<SnapshotProgress> progress) {
         long deadline = System.nanoTime() + REST_LIMIT.toNanos();
         Status last = Status.of(session);
@@ -166,10 +172,10 @@ final class MariaDbFileStage implements FileStage {
     }
 
     /**
-     * What InnoDB says of itself.
+     * The flush state that InnoDB reports.
      *
-     * @param lsn log sequence number
-     * @param changedPages that are not written yet
+     * @param lsn the current log sequence number
+     * @param changedPages the number of dirty pages
      */
     private record Status(String lsn, long changedPages) {
         static Status of(AdminSession session) {
@@ -186,7 +192,7 @@ final class MariaDbFileStage implements FileStage {
         }
     }
 
-    /** Makes InnoDB write every changed page as soon as it can, until closed. */
+    /** Makes InnoDB flush all dirty pages as soon as possible. Closing restores the previous thresholds. */
     private static final class WrittenPages implements AutoCloseable {
         private final AdminSession session;
         private final String limit;
@@ -208,7 +214,7 @@ final class MariaDbFileStage implements FileStage {
             try {
                 session.execute("SET GLOBAL innodb_max_dirty_pages_pct=" + limit);
                 session.execute("SET GLOBAL innodb_max_dirty_pages_pct_lwm=" + lowLimit);
-            } catch (EngineException e) { // it ended: it begins anew with its own values
+            } catch (EngineException e) { // The engine has stopped. A restart restores its configured values.
                 log.debug("the engine's limit of changed pages stays as it is: {}", e.toString());
             }
         }

@@ -11,10 +11,15 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions in MariaDB's stream: from a GTID event to an XID or XA_PREPARE event, to a QUERY that is {@code COMMIT}
- * or {@code ROLLBACK}, or to the first QUERY if the GTID event says that it stands alone.
+ * Finds transaction boundaries in MariaDB's binlog stream.
  *
- * <pre>GTID event, body: int&lt;8&gt; sequence | int&lt;4&gt; domain | int&lt;1&gt; flags: 01 standalone, … </pre>
+ * <p>A transaction starts with a GTID event. It ends with an XID event, an XA_PREPARE event, or a QUERY event whose
+ * text is {@code COMMIT} or {@code ROLLBACK}. If the GTID event has the standalone flag, the transaction ends with its
+ * first QUERY event.
+ *
+ * <pre>
+ * GTID event, body: int&lt;8&gt; sequence | int&lt;4&gt; domain | int&lt;1&gt; flags: 01 standalone, …
+ * </pre>
  */
 final class MariaDbFramer implements TransactionFramer {
     private static final int STANDALONE = 0x01;
@@ -87,6 +92,8 @@ final class MariaDbFramer implements TransactionFramer {
     }
 
     /**
+     * Returns whether a QUERY event is {@code COMMIT} or {@code ROLLBACK}.
+     *
      * <pre>
      * QUERY event, body: int&lt;4&gt; thread | int&lt;4&gt; seconds | int&lt;1&gt; length of schema | int&lt;2&gt; error
      *                    int&lt;2&gt; length of status | status | schema | 00 | text

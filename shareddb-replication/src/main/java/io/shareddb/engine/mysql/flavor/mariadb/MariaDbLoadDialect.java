@@ -8,7 +8,7 @@ import io.shareddb.engine.snapshot.SnapshotFrame;
 import io.shareddb.log.position.EnginePosition;
 import java.util.List;
 
-/** How MariaDB takes a copy. */
+/** The MariaDB-specific steps of loading a snapshot. */
 final class MariaDbLoadDialect implements LoadDialect {
     private static final long STATEMENT_BYTES = 1L << 30;
 
@@ -45,16 +45,18 @@ final class MariaDbLoadDialect implements LoadDialect {
         }
     }
 
-    /** They came as rows. */
+    /** Reloads the privileges, because the accounts were loaded as rows of the system tables. */
     @Override
     public void afterAccounts(AdminSession session) {
         session.execute("FLUSH PRIVILEGES");
     }
 
     /**
-     * With unique_checks off as well, MariaDB builds an empty table in bulk: a quarter faster, but at its end that
-     * waits for the index with the root page in hand, while whoever reads the table holds the index and waits for that
-     * page. Both wait for ever (11.4.5).
+     * Returns the session settings for loading rows.
+     *
+     * <p>{@code unique_checks} stays on. With it off as well, MariaDB fills an empty table in bulk, which is a quarter
+     * faster but can deadlock (seen with 11.4.5). At its end, the bulk insert holds the root page and waits for the
+     * index, while a reader of the table holds the index and waits for the root page.
      */
     @Override
     public List<String> rowSession() {
@@ -63,7 +65,7 @@ final class MariaDbLoadDialect implements LoadDialect {
                         + " foreign_key_checks=0, check_constraint_checks=0, max_statement_time=0,"
                         + " innodb_strict_mode=0, net_read_timeout=3600, lock_wait_timeout=60,"
                         + " max_error_count=1000, autocommit=0,"
-                        + " system_versioning_insert_history=1"); // histories are written as they were
+                        + " system_versioning_insert_history=1"); // History rows are inserted unchanged.
     }
 
     @Override

@@ -6,9 +6,9 @@ import io.shareddb.protocol.binlog.MariaDbGtid;
 import java.util.Optional;
 
 /**
- * What a MariaDB engine holds: the last GTID of domain 0, the only one in use.
+ * The replication position of a MariaDB engine: the last GTID of domain 0, which is the only domain in use.
  *
- * @param last empty before the first transaction
+ * @param last the last GTID, or empty before the first transaction
  */
 public record MariaDbPosition(Optional<MariaDbGtid> last) implements EnginePosition {
     /** The name of the engine family, which is stored with a position in the log and in snapshots. */

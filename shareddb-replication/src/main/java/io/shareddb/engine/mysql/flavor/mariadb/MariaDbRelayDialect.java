@@ -15,14 +15,14 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What a replica of MariaDB wants to hear. Events keep their server id: engines start with
- * {@code replicate-same-server-id}.
+ * The MariaDB-specific part of the relay's replication protocol. Events keep their server ID, because engines start
+ * with {@code replicate-same-server-id}.
  */
 final class MariaDbRelayDialect implements RelayDialect {
-    /** Below the ids that engines get, above that of an engine that does not lead. */
+    /** The relay's server ID. It is above the ID of followers and below the IDs of leaders. */
     static final long SERVER_ID = 2;
 
-    /** In the body of a GTID event, after sequence and domain. */
+    /** The offset of the flags in the body of a GTID event, after the sequence number and the domain. */
     private static final int FLAGS_OFFSET = 12;
 
     @Override
@@ -48,10 +48,13 @@ final class MariaDbRelayDialect implements RelayDialect {
     }
 
     /**
-     * What is no transaction (definitions, accounts, {@code FLUSH}). Its worker waits until the earlier ones have begun
-     * to commit, not until they have committed, where the engine keeps no binlog of what it applies (seen with 10.11
-     * and 11.4, in all parallel modes but {@code minimal}). Then {@code gtid_slave_pos} is ahead of the data: reads
-     * that wait for it miss rows, and a copy, or an engine that is killed at that moment, would go on behind them.
+     * Returns whether the events are a non-transactional statement: DDL, an account statement or {@code FLUSH}.
+     *
+     * <p>If the engine does not write applied transactions to its binlog, the worker for such a statement waits only
+     * until earlier transactions have begun to commit, not until they have committed. This was seen with 10.11 and
+     * 11.4, in all parallel modes except {@code minimal}. In that case {@code gtid_slave_pos} is ahead of the data.
+     * Reads that wait for the position miss rows, and a snapshot or an engine that is killed at that moment would skip
+     * those transactions.
      */
     @Override
     public boolean isDefinition(ByteBuf head) {
@@ -81,13 +84,13 @@ final class MariaDbRelayDialect implements RelayDialect {
                 .max(Comparator.comparingLong(MariaDbGtid::sequence)));
     }
 
-    /** Other sources have other domains, which positions do not hold. */
+    /** Returns {@code reader} unchanged. Other sources use other domains, which a position never contains. */
     @Override
     public EnginePosition withoutOtherSources(EnginePosition reader, EnginePosition history) {
         return reader;
     }
 
-    /** MariaDB's own placeholders begin with these words, so tools know them. */
+    /** Returns the text with which MariaDB's own placeholder events begin, so that tools recognize it. */
     @Override
     public List<String> emptyStatement() {
         return List.of("# Dummy event");

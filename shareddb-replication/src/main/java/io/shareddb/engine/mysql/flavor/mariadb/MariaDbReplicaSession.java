@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What MariaDB's I/O thread asks before the dump. */
+/** Answers the queries that MariaDB's I/O thread sends before it requests the binlog dump. */
 final class MariaDbReplicaSession implements ReplicaSession {
     private static final int COM_BINLOG_DUMP = 0x12;
     private static final Pattern CONNECT_STATE = Pattern.compile("@slave_connect_state\\s*=\\s*'([^']*)'");

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Client sessions on MariaDB. */
+/** The MariaDB-specific handling of client sessions. */
 final class MariaDbSessionDialect implements SessionDialect {
     private static final TrackedVariables TRACKED = TrackedVariables.of(
             "autocommit",
@@ -30,7 +30,10 @@ final class MariaDbSessionDialect implements SessionDialect {
                 + " session_track_transaction_info='CHARACTERISTICS'";
     }
 
-    /** Before 11.0 it passes for an old MySQL, so that drivers of MySQL do not ask for what only newer ones have. */
+    /**
+     * Returns the version for the handshake. Before 11.0, MariaDB presents itself as an old MySQL, so that MySQL
+     * drivers do not request newer features.
+     */
     @Override
     public String greetingVersion(String version) {
         return version.startsWith("10.") ? "5.5.5-" + version : version;
@@ -50,7 +53,10 @@ final class MariaDbSessionDialect implements SessionDialect {
                 Math.max(0, timeout.toMillis()) / 1000.0);
     }
 
-    /** A hard KILL would commit what waits for its quorum and, for a statement, even report success. */
+    /**
+     * Returns a {@code KILL SOFT} statement. A hard kill would commit a transaction that is waiting for its quorum, and
+     * {@code KILL QUERY} would even report success to the client.
+     */
     @Override
     public String kill(long connectionId, boolean queryOnly) {
         return "KILL SOFT " + (queryOnly ? "QUERY " : "CONNECTION ") + Long.toUnsignedString(connectionId);

@@ -31,29 +31,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies an engine over SQL within one consistent read. Rows of InnoDB tables and the position are of one instant. For
- * definitions and other tables that instant is proved afterwards: nothing of them has changed since before it, else the
- * copy begins again. On a follower, changes of definitions wait until the copy is done, and its applier with them. On a
- * leader nobody waits at first; where definitions change all the time the copy would never end, so from the third
- * attempt on they wait there, too.
+ * Takes a logical snapshot of a MariaDB engine within one consistent read.
+ *
+ * <p>The read makes the rows of InnoDB tables consistent with the position. The schema and all other tables are
+ * verified afterwards: if any of them has changed since before the read began, the snapshot restarts.
+ *
+ * <p>On a follower, DDL is blocked until the snapshot is complete, and so is an applier that reaches a DDL statement.
+ * On a leader, nothing is blocked at first. Constant DDL would then prevent the snapshot from ever completing, so from
+ * the third attempt on DDL is blocked on the leader too.
  */
 final class MariaDbSnapshotSource implements SqlSnapshotSource {
     private static final Logger log = LoggerFactory.getLogger(MariaDbSnapshotSource.class);
     private static final int MAX_ATTEMPTS = 20;
-    private static final int FREE_ATTEMPTS = 2; // on a leader, in which nobody waits
+    private static final int FREE_ATTEMPTS = 2; // These attempts do not block DDL on a leader.
     private static final int READERS = 4;
     static final List<String> SETUP = List.of(
             "SET SESSION sql_log_bin=0, sql_mode='', time_zone='+00:00', max_statement_time=0, net_write_timeout=3600,"
                     + " sql_quote_show_create=1, lock_wait_timeout=30, innodb_lock_wait_timeout=3600",
             "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
 
-    /** Nobody may wait for long: without the lock, fewer connections read side by side. */
+    /**
+     * Takes the global read lock with a short timeout, to avoid long stalls. Without the lock, fewer connections read
+     * in parallel.
+     */
     private static final String LOCK =
             "SET STATEMENT max_statement_time=2, lock_wait_timeout=2 FOR FLUSH TABLES WITH READ LOCK";
 
     /**
-     * Definition changed since the snapshot, or changes now; no such database, table, trigger; wrong kind of object;
-     * unknown sequence.
+     * The error codes that indicate concurrent DDL: table definition changed since the read began; lock wait timeout;
+     * unknown database, table or trigger; wrong object type; unknown sequence.
      */
     private static final Set<Integer> SCHEMA_MOVED = Set.of(1412, 1205, 1049, 1146, 1360, 1347, 4089);
 
@@ -94,7 +100,7 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
         }
     }
 
-    /** What the consistent read of {@code reader} sees. */
+    /** Returns the position of the consistent read of {@code reader}. */
     static MariaDbPosition positionOf(BulkConnection reader) throws IOException {
         return Copy.position(reader);
     }
@@ -107,11 +113,11 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
         }
     }
 
-    /** One attempt. */
+    /** One attempt to take the snapshot. */
     private static final class Copy {
-        private final RowReaders readers; // the consistent read: nothing but InnoDB's rows, which savepoints want
-        private final BulkConnection plain; // reads the rows of other tables
-        private final AdminSession side; // reads all else
+        private final RowReaders readers; // The consistent read; InnoDB only, as savepoints require.
+        private final BulkConnection plain; // Reads non-transactional tables.
+        private final AdminSession side; // Reads everything else.
         private final CopyTarget copy;
         private final List<SnapshotFrame> afterRows = new ArrayList<>();
         private Map<String, TableSize> sizes = Map.of();
@@ -123,7 +129,10 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
             this.copy = copy;
         }
 
-        /** What is listed but gone, or changed since the snapshot, means that the schema moves. */
+        /**
+         * Takes the snapshot. A listed object that is missing, or that has changed since the read began, is reported as
+         * a schema change.
+         */
         MariaDbPosition run(boolean following) throws IOException, SchemaMovedException {
             try {
                 return tryOnce(following);
@@ -169,8 +178,9 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
         }
 
         /**
-         * Begins the consistent read on all connections. A follower's applier waits for that moment, so that they
-         * agree; on a leader nobody waits, and those go on that happened to see the same transaction last.
+         * Starts the consistent read on all connections. On a follower, the applier is blocked briefly so that all
+         * connections see the same position. On a leader, nothing is blocked, and only connections that happen to see
+         * the same last transaction are kept.
          */
         private MariaDbPosition begin(boolean following) throws IOException {
             boolean locked = following && lock();
@@ -199,11 +209,12 @@ final class MariaDbSnapshotSource implements SqlSnapshotSource {
         private void rows(BulkConnection by, TableCopy table) throws IOException {
             by.execute("SAVEPOINT before_table");
             copy.rows(by, table);
-            by.execute("ROLLBACK TO SAVEPOINT before_table"); // lets go of the table
+            by.execute("ROLLBACK TO SAVEPOINT before_table"); // Releases the lock on the table.
         }
 
         /**
-         * A leader's last transaction is in its binlog, a follower's in its table; the later of them is the position.
+         * Returns the position of the read. A leader records its last transaction in the binlog and a follower in
+         * {@code mysql.gtid_slave_pos}, so the position is the later of the two.
          */
         private static MariaDbPosition position(BulkConnection reader) throws IOException {
             Map<String, String> binlog = new HashMap<>();

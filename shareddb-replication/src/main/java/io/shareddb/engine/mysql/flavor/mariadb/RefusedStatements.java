@@ -90,15 +90,15 @@ final class RefusedStatements {
             new Variable("ENCRYPT_BINLOG", NONE, MANAGED),
             new Variable("OFFLINE_MODE", NONE, STOP));
 
-    /** Tables of the engine's own that replication lives on. */
+    /** System tables that replication depends on. */
     private static final Set<String> TABLES = Set.of("GTID_SLAVE_POS", "SHAREDDB_VARIABLES");
 
     private static final String TABLE_REASON =
             "the cluster stores the engine's replication position or its own settings there";
 
     /**
-     * Text without any of these holds nothing of the above. In lower case; each entry of the tables contains one, and a
-     * test keeps it so.
+     * Lower-case keywords for a fast pre-check: SQL text that contains none of them matches no rule above. A test
+     * verifies that every rule contains one.
      */
     private static final List<String> HINTS = List.of(
             "sql_log_",

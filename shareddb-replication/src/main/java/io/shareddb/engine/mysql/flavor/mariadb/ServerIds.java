@@ -1,14 +1,14 @@
 package io.shareddb.engine.mysql.flavor.mariadb;
 
 /**
- * The {@code server_id} of an engine is part of each GTID that it makes. One per epoch, so that equal GTIDs are the
- * same transaction whatever happened.
+ * Assigns the {@code server_id} of an engine, which is part of every GTID that the engine generates. Each epoch has its
+ * own ID, so equal GTIDs always denote the same transaction.
  */
 final class ServerIds {
-    /** Of an engine that does not lead; what it wrote by mistake is told by it. */
+    /** The ID of every engine that is not the leader. It identifies errant transactions. */
     static final long FOLLOWER = 1;
 
-    private static final long FIRST_EPOCH = 100; // below: engines that do not lead, operators as masters and replicas
+    private static final long FIRST_EPOCH = 100; // Lower IDs are for followers, the relay and the capture.
     private static final long LAST = 0xffff_ffffL;
 
     private ServerIds() {}

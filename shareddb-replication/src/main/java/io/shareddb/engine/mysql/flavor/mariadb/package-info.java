@@ -1,4 +1,4 @@
-/** MariaDB behind the SPI of {@link io.shareddb.replication.engine}. Start at {@link MariaDbFamily}. */
+/** The MariaDB implementation of the SPI in {@link io.shareddb.replication.engine}. Start at {@link MariaDbFamily}. */
 @NullMarked
 package io.shareddb.engine.mysql.flavor.mariadb;
 

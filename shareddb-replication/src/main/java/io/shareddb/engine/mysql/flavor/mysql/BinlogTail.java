@@ -23,22 +23,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of a crashed engine's binlog. One thread; the engine does not run.
+ * Truncates unacknowledged transactions from the binlog of a crashed engine. Not thread-safe. The engine must not be
+ * running.
  *
- * <p>A commit that waits for its acknowledgement is prepared in InnoDB, not more. When the engine starts after a crash
- * it commits what is prepared and in its last binlog file, and rolls back what is prepared and not there. (The file
- * before the last holds nothing that is merely prepared: the engine waits for that when it begins a new one.) So what
- * nobody acknowledged goes away with its place in the file. What InnoDB has committed stays, and its GTID, which is in
- * InnoDB as well.
+ * <p>A commit that is waiting for its acknowledgement is only prepared in InnoDB. During crash recovery, the engine
+ * commits the prepared transactions that are in its last binlog file and rolls back the rest. Earlier files contain no
+ * such transactions, because the engine waits for them when it rotates the binlog. Removing an unacknowledged
+ * transaction from the last file therefore rolls it back. Transactions that InnoDB has committed are kept, together
+ * with their GTIDs, which InnoDB also stores.
  *
- * <pre>file: FE 'bin' | FORMAT_DESCRIPTION, flag 1: in use, not closed in order | PREVIOUS_GTIDS | transactions</pre>
+ * <pre>
+ * file: FE 'bin' | FORMAT_DESCRIPTION, flag 1: in use, not closed cleanly | PREVIOUS_GTIDS | transactions
+ * </pre>
  */
 public final class BinlogTail {
     private static final Logger log = LoggerFactory.getLogger(BinlogTail.class);
     private static final int MAGIC = 0xfe62696e;
     private static final int MAGIC_BYTES = 4;
     private static final int IN_USE = 0x0001;
-    private static final int MAX_READ = 64 << 10; // GTID and format description events are far smaller
+    private static final int MAX_READ = 64 << 10; // GTID and format description events are far smaller.
 
     private final Optional<Path> file;
 
@@ -47,10 +50,10 @@ public final class BinlogTail {
     }
 
     /**
-     * Finds the last file.
+     * Finds the last binlog file.
      *
      * @param data the engine's data directory
-     * @param name as in {@code --log-bin}
+     * @param name the base name of the binlog, as in {@code --log-bin}
      */
     public static BinlogTail of(Path data, String name) throws IOException {
         try {
@@ -68,9 +71,10 @@ public final class BinlogTail {
     }
 
     /**
-     * Cuts the file behind the last transaction that is in {@code committed}, if the engine did not close it itself.
+     * Truncates the file after the last transaction that is in {@code committed}. A file that the engine closed cleanly
+     * is left unchanged.
      *
-     * @return whether there was something to cut
+     * @return whether the file was truncated
      */
     public boolean cut(EnginePosition committed) throws IOException {
         if (file.isEmpty()) {
@@ -92,12 +96,12 @@ public final class BinlogTail {
         }
     }
 
-    /** Where the file may end. */
+    /** Returns the length in bytes to which the file is truncated. */
     private static long keep(FileChannel channel, MySqlPosition committed) throws IOException {
         long size = channel.size();
         if (size < MAGIC_BYTES + EventHeader.BYTES
                 || read(channel, 0, MAGIC_BYTES).getInt(0) != MAGIC) {
-            return size; // empty or encrypted
+            return size; // The file is empty or encrypted.
         }
         EventHeader first = header(channel, MAGIC_BYTES);
         if (first.type() != EventType.FORMAT_DESCRIPTION || (first.flags() & IN_USE) == 0) {
@@ -123,7 +127,7 @@ public final class BinlogTail {
                 at += begin.transactionLength();
             }
         } catch (EOFException | MalformedPacketException e) {
-            return Math.min(at, size); // torn: nobody was told of it
+            return Math.min(at, size); // A torn write was never acknowledged.
         }
         return size;
     }

@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What every role needs of a MySQL server: options of its start are checked, the rest is set and kept for the next
- * start. A server with nothing but its defaults can be made ready while it runs; on one that was started with the right
- * options nothing changes.
+ * Enforces the configuration that a MySQL server needs in every role. Startup options are checked, and all other
+ * settings are applied and persisted. A server with default settings can be configured while it runs. A server that was
+ * started with the right options is left unchanged.
  */
 final class EngineRequirements {
     private static final Logger log = LoggerFactory.getLogger(EngineRequirements.class);
@@ -22,7 +22,7 @@ final class EngineRequirements {
     private static final int ANONYMOUS_POLLS = 100;
     private static final int ANONYMOUS_POLL_MILLIS = 100;
 
-    /** A setting and its value as {@code SELECT} shows it. */
+    /** A system variable and its value, in the form in which {@code SELECT} returns it. */
     private record Setting(String name, String value) {
         String sql() {
             return name + "=" + (value.matches("\\d+") ? value : "'" + value + "'");
@@ -34,7 +34,8 @@ final class EngineRequirements {
             new Setting("binlog_row_image", "FULL"),
             new Setting("binlog_row_metadata", "FULL"),
             new Setting("binlog_checksum", "CRC32"),
-            new Setting("binlog_transaction_compression", "0"), // it would hide rows and markers from the history
+            // Compression would hide rows and markers from the history.
+            new Setting("binlog_transaction_compression", "0"),
             new Setting("replica_preserve_commit_order", "1"));
 
     private static final List<Setting> SEMI_SYNC = List.of(
@@ -43,7 +44,10 @@ final class EngineRequirements {
             new Setting("rpl_semi_sync_source_wait_no_replica", "1"),
             new Setting("rpl_semi_sync_source_wait_for_replica_count", "1"));
 
-    /** Of the next start: quiet until we have compared, and nothing half received is applied. */
+    /**
+     * Settings for the next start. Replication stays stopped until the operator has compared the engine with the log,
+     * and partially received transactions are discarded.
+     */
     private static final List<Setting> NEXT_START =
             List.of(new Setting("skip_replica_start", "1"), new Setting("relay_log_recovery", "1"));
 
@@ -72,7 +76,10 @@ final class EngineRequirements {
         }
     }
 
-    /** Since 9.6. {@code REPLACE} on a parent would keep its children on the leader, and delete them on followers. */
+    /**
+     * Checks that InnoDB handles foreign keys natively, which is an option since MySQL 9.6. Otherwise {@code REPLACE}
+     * on a parent row would keep its child rows on the leader and delete them on followers.
+     */
     static Optional<EngineProblem> foreignKeyProblem(AdminSession session) {
         return session.row("SHOW GLOBAL VARIABLES WHERE variable_name='innodb_native_foreign_keys' AND value='OFF'")
                 .map(off -> new EngineProblem("innodb_native_foreign_keys is OFF", "--innodb-native-foreign-keys=ON"));
@@ -84,7 +91,10 @@ final class EngineRequirements {
         return major > 8 || (major == 8 && (minor > 0 || Integer.parseInt(version.group(3)) >= 26));
     }
 
-    /** The engine does not follow, and is read-only but for administrators. */
+    /**
+     * Applies the required settings. Replication must be stopped, and the engine must be read-only except for
+     * administrators.
+     */
     static void apply(AdminSession session) {
         installSemiSync(session);
         gtids(session);
@@ -126,7 +136,7 @@ final class EngineRequirements {
         }
     }
 
-    /** One step at a time, as the server wants it; what is done already is not done again. */
+    /** Enables GTIDs one mode at a time, as the server requires. Completed steps are skipped. */
     static void gtids(AdminSession session) {
         if (!session.value("SELECT @@GLOBAL.enforce_gtid_consistency").equals("ON")) {
             session.execute("SET PERSIST enforce_gtid_consistency=WARN");

@@ -15,11 +15,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tables that were dropped while somebody still has rights on them, which hold again when there is such a table again.
- * {@code GRANT} asks for the table, so it is made for as long as a copy's grants are loaded.
+ * Placeholders for dropped tables on which accounts still have privileges. Such privileges apply again if the table is
+ * recreated. {@code GRANT} requires the table to exist, so a placeholder exists while the grants of a snapshot are
+ * loaded.
  *
- * @param make before the grants
- * @param drop after them
+ * @param make the statements to execute before the grants
+ * @param drop the statements to execute after the grants
  */
 record GrantedTables(List<SnapshotFrame> make, List<SnapshotFrame> drop) {
     GrantedTables {

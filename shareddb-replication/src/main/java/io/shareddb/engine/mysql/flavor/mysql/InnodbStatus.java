@@ -11,8 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds who waits for whom in the text of {@code SHOW ENGINE INNODB STATUS}, which has the locks of each transaction
- * while {@code innodb_status_output_locks} is on: ten each, so that a blocker with more may be missed. Stateless.
+ * Parses lock waits from the output of {@code SHOW ENGINE INNODB STATUS}. Stateless.
+ *
+ * <p>The output lists the locks of each transaction if {@code innodb_status_output_locks} is on. It lists at most ten
+ * per transaction, so a blocker that holds more locks may be missed.
  *
  * <pre>
  * RECORD LOCKS space id 3 page no 4 n bits 72 index PRIMARY of table `t`.`a` trx id 1627 lock_mode X waiting

@@ -3,7 +3,7 @@ package io.shareddb.engine.mysql.flavor.mysql;
 import io.shareddb.engine.mysql.flavor.AccountDialect;
 import java.util.Optional;
 
-/** Accounts of MySQL; roles are accounts there. */
+/** The MySQL-specific handling of accounts. In MySQL, roles are accounts too. */
 final class MySqlAccountDialect implements AccountDialect {
     @Override
     public Optional<String> showHashes() {

@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts and roles as the statements that make them again: MySQL keeps them in memory, and its tables are its own
- * affair. Not part of the data are the accounts that every server brings itself, and the operator's. Stateless.
+ * Dumps accounts and roles as the statements that recreate them, because MySQL caches them in memory and treats its
+ * grant tables as internal. The built-in system accounts and the operator's account are excluded. Stateless.
  */
 final class MySqlAccounts {
-    /** Condition on a column {@code User} of {@code mysql}'s tables. */
+    /** A condition on the {@code User} column of a grant table that selects the client accounts. */
     static final String CLIENTS =
             "`User` NOT IN ('mysql.sys','mysql.session','mysql.infoschema','" + EngineAccess.OPERATOR + "')";
 
@@ -27,9 +27,12 @@ final class MySqlAccounts {
 
     private MySqlAccounts() {}
 
-    /** Without rights, and without default roles, which need rights. The passwords keep their age. */
+    /**
+     * Returns the statements that create the accounts and preserve the age of their passwords. Privileges are omitted,
+     * and so are default roles, which depend on them.
+     */
     static List<SnapshotFrame> accounts(AdminSession session) {
-        session.execute("SET SESSION print_identified_with_as_hex=1"); // hashes are not always text
+        session.execute("SET SESSION print_identified_with_as_hex=1"); // Hashes can be binary.
         List<SnapshotFrame> all = new ArrayList<>();
         for (Map<String, @Nullable String> row : session.rows("SELECT `User` AS u, `Host` AS h, password_expired AS e,"
                 + " password_lifetime AS l, UNIX_TIMESTAMP(password_last_changed) AS c,"
@@ -38,14 +41,15 @@ final class MySqlAccounts {
             String name = name(row, "u", "h");
             String changed = AdminSession.text(row, "c");
             all.add(other(name, "SET SESSION timestamp=" + (changed.isEmpty() ? "DEFAULT" : changed)));
-            // The account that loads the copy is there already.
+            // The account that loads the snapshot already exists.
             all.add(other(
                     name,
                     "CREATE USER IF NOT EXISTS "
                             + withoutDefaultRoles(session.value("SHOW CREATE USER " + name))
                                     .substring("CREATE USER ".length())));
             String lifetime = AdminSession.text(row, "l");
-            if (AdminSession.text(row, "e").equals("Y") && !lifetime.isEmpty()) { // shown is either of them
+            // SHOW CREATE USER shows only one of the two.
+            if (AdminSession.text(row, "e").equals("Y") && !lifetime.isEmpty()) {
                 String expires = lifetime.equals("0") ? " NEVER" : " INTERVAL " + lifetime + " DAY";
                 all.add(other(name, "ALTER USER " + name + " PASSWORD EXPIRE" + expires));
             }
@@ -58,7 +62,10 @@ final class MySqlAccounts {
         return all;
     }
 
-    /** What {@code RETAIN CURRENT PASSWORD} left; no statement takes its hash. */
+    /**
+     * Returns a statement that restores the secondary password set by {@code RETAIN CURRENT PASSWORD}. No account
+     * statement accepts its hash.
+     */
     private static Optional<String> secondPassword(Map<String, @Nullable String> row) {
         String hash = AdminSession.text(row, "second");
         return hash.isEmpty()
@@ -69,7 +76,10 @@ final class MySqlAccounts {
                         + Quoting.string(AdminSession.text(row, "h")));
     }
 
-    /** Rights, roles that were granted, and default roles; some name tables and routines. */
+    /**
+     * Returns the statements that restore privileges, granted roles and default roles. Some of them refer to tables and
+     * routines.
+     */
     static List<SnapshotFrame> grants(AdminSession session) {
         List<SnapshotFrame> all = new ArrayList<>();
         all.add(other(
@@ -96,7 +106,7 @@ final class MySqlAccounts {
         return all;
     }
 
-    /** Removes all of them but the account that does it. */
+    /** Drops all client accounts except that of the current session. */
     static void drop(AdminSession session) {
         for (Map<String, @Nullable String> row : session.rows("SELECT `User` AS u, `Host` AS h FROM mysql.user WHERE "
                 + CLIENTS + " AND CONCAT(`User`, '@', `Host`)<>CURRENT_USER()")) {
@@ -104,7 +114,10 @@ final class MySqlAccounts {
         }
     }
 
-    /** What stands between the password and {@code REQUIRE}; in a name or a string the words mean nothing. */
+    /**
+     * Removes the {@code DEFAULT ROLE} clause, which lies between the password and {@code REQUIRE}. Keywords inside
+     * quoted names and strings are ignored.
+     */
     static String withoutDefaultRoles(String createUser) {
         int from = outsideOfQuotes(createUser, DEFAULT_ROLE, 0);
         return from < 0

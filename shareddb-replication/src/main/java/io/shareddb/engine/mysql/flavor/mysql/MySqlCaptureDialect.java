@@ -9,11 +9,14 @@ import io.shareddb.protocol.wire.Payload;
 import java.util.List;
 
 /**
- * What a semi-synchronous replica of MySQL says. Older servers know some of the variables by older names, and none
- * minds one that it does not know.
+ * The statements and commands that a semi-synchronous MySQL replica sends. Older servers use older names for some
+ * variables. Both names are set, because servers ignore the ones that they do not use.
  */
 final class MySqlCaptureDialect implements CaptureDialect {
-    /** A new connection of the same replica ends the former one's thread in the engine. */
+    /**
+     * The UUID of the capture. When a replica reconnects with the same UUID, the engine terminates the dump thread of
+     * its previous connection.
+     */
     private static final String REPLICA_UUID = "5ba4eddb-0000-4000-8000-000000000001";
 
     @Override

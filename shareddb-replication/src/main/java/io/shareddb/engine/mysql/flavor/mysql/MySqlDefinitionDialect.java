@@ -26,17 +26,20 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * MySQL itself refuses nearly all defaults that its replicas would compute differently (error 1674). What it lets
- * through and does not carry in its binlog is refused here. In a routine or event, the engine does that at run time.
+ * Refuses DDL that would have different results on different MySQL engines.
+ *
+ * <p>MySQL itself refuses nearly all defaults that its replicas would compute differently (error 1674). This class
+ * refuses the remaining statements that depend on state that is not in the binlog. Inside a routine or an event, the
+ * check is embedded and the engine evaluates it at run time.
  */
 final class MySqlDefinitionDialect implements DefinitionDialect {
-    /** These become part of a definition or an index. */
+    /** Settings that become part of a table definition or an index. */
     private static final Set<DefinitionSetting> OF_DEFINITIONS = EnumSet.of(
             DefinitionSetting.DEFAULT_WEEK_FORMAT,
             DefinitionSetting.INNODB_FT_ENABLE_STOPWORD,
             DefinitionSetting.INNODB_FT_USER_STOPWORD_TABLE);
 
-    /** These matter where values are computed for existing rows. */
+    /** Settings that affect the values computed for existing rows. */
     private static final Set<DefinitionSetting> OF_VALUES =
             EnumSet.of(DefinitionSetting.DIV_PRECISION_INCREMENT, DefinitionSetting.BLOCK_ENCRYPTION_MODE);
 
@@ -51,7 +54,11 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
     private static final Refusal OWN_ID =
             new Refusal("CONNECTION_ID() for existing rows", "add the column without it, then set the default");
 
-    /** @param condition in SQL; engines would differ if it holds */
+    /**
+     * A possible cause of divergence.
+     *
+     * @param condition an SQL condition that is true if the engines would diverge
+     */
     private record Hazard(String condition, Refusal refusal) {}
 
     @Override
@@ -59,7 +66,7 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
         return DefinitionText.mayDefine(sql);
     }
 
-    /** Yields the number of the first hazard that is real. */
+    /** Returns a query for the index of the first hazard whose condition is true. */
     @Override
     public String question(String sql, boolean backslashEscapes) {
         List<Hazard> hazards = hazardsOutsideRoutines(sql, backslashEscapes);
@@ -118,7 +125,11 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
         return List.copyOf(hazards);
     }
 
-    /** @param before what is executed between the look at the conditions and the definition */
+    /**
+     * Returns the hazards of one DDL statement.
+     *
+     * @param before the statements that run after the conditions are evaluated and before the DDL statement
+     */
     private static List<Hazard> hazards(Definition definition, EarlierStatements before) {
         List<Hazard> hazards = new ArrayList<>();
         for (DefinitionSetting setting : DefinitionSetting.values()) {
@@ -151,7 +162,7 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
     private static List<Hazard> ofNumbering(AlterTable alter, AlterTable.Item item, EarlierStatements before) {
         List<Hazard> hazards = new ArrayList<>(List.of(new Hazard("@@insert_id<>0", INSERT_ID)));
         if (before.mayReplaceTable(alter.name())) {
-            return hazards; // the table cannot be looked at yet
+            return hazards; // The table cannot be inspected yet.
         }
         boolean isNew =
                 item.column().isPresent() || before.mayAddColumn(item.numbered().replace("`", ""));
@@ -181,7 +192,10 @@ final class MySqlDefinitionDialect implements DefinitionDialect {
                 .find();
     }
 
-    /** {@code view} of {@code information_schema} has such a row about the table. It has none about temporary tables. */
+    /**
+     * Returns a condition that is true if {@code view} in {@code information_schema} has a matching row for the table.
+     * Temporary tables have no such rows.
+     */
     private static String has(AlterTable alter, String view, String condition) {
         return "EXISTS (SELECT 1 FROM information_schema." + view + " s WHERE s.table_schema="
                 + (alter.database().isEmpty() ? "DATABASE()" : literal(alter.database())) + " AND s.table_name="

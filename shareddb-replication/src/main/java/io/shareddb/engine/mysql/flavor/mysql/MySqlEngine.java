@@ -26,9 +26,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MySQL's side of a role change. Nothing here enters the engine's binlog. Semi-sync is on while the engine leads only:
- * appliers wait for acknowledgements, too. So a follower is guarded by {@code super_read_only} instead, which nobody
- * gets past.
+ * Performs role changes on a MySQL engine. None of these statements is written to the binlog.
+ *
+ * <p>Semi-sync is enabled only on the leader, because appliers would wait for acknowledgements too. A follower is
+ * protected by {@code super_read_only} instead, which no account can bypass.
  */
 final class MySqlEngine extends SqlEngine {
     private static final Terms TERMS = new Terms(
@@ -48,11 +49,15 @@ final class MySqlEngine extends SqlEngine {
         super(access, TERMS, new MySqlSessionDialect(), RefusedStatements.TABLE);
     }
 
-    /** What it wrote itself is part of what it holds: nothing is told besides. */
+    /**
+     * Returns the state of the engine. Its own transactions are part of the applied position and are not reported
+     * separately.
+     */
     @Override
     public EngineState state() {
         try (AdminSession session = session()) {
-            boolean held = ApplierLock.isTaken(session); // asked first: it is given back when the applier runs again
+            // Read first: the lock is released once the applier runs again.
+            boolean held = ApplierLock.isTaken(session);
             Optional<Map<String, @Nullable String>> replica = replication(session);
             return new EngineState(
                     MySqlPosition.executed(session),
@@ -80,8 +85,8 @@ final class MySqlEngine extends SqlEngine {
     }
 
     /**
-     * For good, so that the engine is closed when it comes back from a crash. Nothing waits for an acknowledgement, or
-     * this would fail; then semi-sync can go.
+     * Makes the engine read-only persistently, so that it is still read-only after a crash. That step fails while a
+     * commit is waiting for an acknowledgement, so semi-sync can safely be disabled afterwards.
      */
     private static void close(AdminSession session) {
         session.execute("SET GLOBAL event_scheduler=OFF");
@@ -122,7 +127,10 @@ final class MySqlEngine extends SqlEngine {
         }
     }
 
-    /** Whoever calls has compared the engine with the log; this is the second alarm. MySQL itself has none. */
+    /**
+     * Checks that the engine has no transactions beyond {@code from}. The caller has already compared the engine with
+     * the log, so this is a second safeguard. MySQL has no such check of its own.
+     */
     private static void checkHoldsNoMore(AdminSession session, MySqlPosition from) {
         MySqlPosition errant = MySqlPosition.executed(session).minus(from);
         if (!errant.set().isEmpty()) {
@@ -132,8 +140,8 @@ final class MySqlEngine extends SqlEngine {
     }
 
     /**
-     * The new file keeps what the engine wrote in other epochs out of the way, also of the appliers that read its
-     * numbering.
+     * Prepares the engine to lead. Rotating the binlog separates the new transactions from those of earlier epochs,
+     * also for the appliers, which read the transaction numbering of the file.
      */
     @Override
     public void prepareToLead(long epoch) {
@@ -158,7 +166,7 @@ final class MySqlEngine extends SqlEngine {
         }
     }
 
-    /** Excludes others that switch {@code super_read_only} off; waits for ten seconds at most. */
+    /** Takes the lock that serializes all code that disables {@code super_read_only}. Waits at most ten seconds. */
     static void lockReadOnly(AdminSession session) {
         session.execute("DO GET_LOCK('shareddb_read_only', 10)");
     }
@@ -167,7 +175,10 @@ final class MySqlEngine extends SqlEngine {
         session.execute("DO RELEASE_LOCK('shareddb_read_only')");
     }
 
-    /** The engine counts whole seconds, so this may take up to one more. */
+    /**
+     * Makes the engine read-only. The engine counts timeouts in whole seconds, so this may take up to one second longer
+     * than {@code timeout}.
+     */
     @Override
     public boolean closeForWrites(Duration timeout) {
         try (AdminSession session = closingSession(timeout)) {
@@ -204,8 +215,9 @@ final class MySqlEngine extends SqlEngine {
     }
 
     /**
-     * MySQL does not tell the position of a read. But a read sees all that was executed before it began, and nothing
-     * that the log had not committed by then. If these two are equal, that is its position.
+     * Starts a consistent read and returns its position, if it can be determined. MySQL does not report that position.
+     * However, a read sees every transaction that was executed before it began, and none that the log had not committed
+     * by then. If these two positions are equal, they are the position of the read.
      */
     @Override
     public Optional<EnginePosition> beginRead(BulkConnection reader, Supplier<EnginePosition> committed)

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of taking an external MySQL. Nearly all of its settings can be changed while it runs. */
+/**
+ * Checks and configures an external MySQL server for use in a cluster. Nearly all of the settings can be changed at run
+ * time.
+ */
 public final class MySqlExternalDialect implements ExternalDialect {
     private static final List<String> SETTINGS =
             List.of("replica_exec_mode=STRICT", "replica_net_timeout=10", "log_bin_trust_function_creators=1");
@@ -41,7 +44,7 @@ public final class MySqlExternalDialect implements ExternalDialect {
         for (String source : executed.split(",", -1)) {
             String[] parts = source.strip().split(":", -1);
             for (int i = 1; i < parts.length; i++) {
-                if (parts[i].matches("\\d+(-\\d+)?")) { // other parts are tags
+                if (parts[i].matches("\\d+(-\\d+)?")) { // All other parts are tags.
                     String[] range = parts[i].split("-", -1);
                     long count = Long.parseLong(range[range.length - 1]) - Long.parseLong(range[0]) + 1;
                     counters.merge(parts[0], count, Long::sum);
@@ -58,7 +61,7 @@ public final class MySqlExternalDialect implements ExternalDialect {
         try {
             boolean follows = session.value("SELECT @@GLOBAL.super_read_only").equals("1");
             if (follows) {
-                session.execute("SET GLOBAL super_read_only=0"); // read_only stays
+                session.execute("SET GLOBAL super_read_only=0"); // The engine keeps read_only on.
             }
             try {
                 write.run();
@@ -127,7 +130,7 @@ public final class MySqlExternalDialect implements ExternalDialect {
     @Override
     public void beginSetup(AdminSession session) {
         session.execute("SET SESSION sql_log_bin=0");
-        session.execute("SET GLOBAL super_read_only=0"); // read_only stays
+        session.execute("SET GLOBAL super_read_only=0"); // The engine keeps read_only on.
     }
 
     @Override
@@ -160,8 +163,8 @@ public final class MySqlExternalDialect implements ExternalDialect {
             OperatorAccount.execute(
                     session, "CREATE USER ", host, " IDENTIFIED WITH caching_sha2_password BY ", operator, "");
             OperatorAccount.grant(session, host);
-            // To hand on to the accounts of a copy the right to stand in for others: not one of ALL, and the account
-            // that is used here may have all of those without this one.
+            // The operator needs the PROXY privilege to grant it to the accounts of a snapshot. ALL does not include
+            // PROXY, so the current account may lack it and cannot use GRANT.
             session.execute(
                     "REPLACE INTO mysql.proxies_priv (host, user, proxied_host, proxied_user, with_grant, grantor)"
                             + " VALUES (" + Quoting.string(host) + ", " + Quoting.string(operator.user())
@@ -174,7 +177,8 @@ public final class MySqlExternalDialect implements ExternalDialect {
     public void restoreOperator(AdminSession session, Credentials operator, List<String> hosts) {
         session.execute("SET SESSION sql_log_bin=0");
         writeLocally(session, () -> {
-            // Not by DROP USER: with its first account the session would lose the right to drop the second one.
+            // DROP USER does not work here: after dropping the first account, the session would lose the privilege to
+            // drop the second one.
             session.execute("DELETE FROM mysql.user WHERE User = " + Quoting.string(operator.user()));
             session.execute("FLUSH PRIVILEGES");
             makeOperator(session, operator, hosts);

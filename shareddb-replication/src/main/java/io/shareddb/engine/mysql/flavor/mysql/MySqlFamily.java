@@ -17,7 +17,7 @@ import io.shareddb.engine.mysql.sql.RuleBasedStatementPolicy;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.Gtid;
 
-/** MySQL 8.0.26 and newer. */
+/** The flavor for MySQL 8.0.26 and newer. */
 public final class MySqlFamily implements MySqlFlavor {
 
     private static final AccountDialect ACCOUNTS = new MySqlAccountDialect();

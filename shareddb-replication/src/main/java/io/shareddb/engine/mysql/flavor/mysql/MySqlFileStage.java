@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the engine copy itself ({@code CLONE LOCAL}): nobody waits, and the copy holds its GTIDs. It leaves out what is
- * not in InnoDB.
+ * Copies the data files with {@code CLONE LOCAL}. Cloning blocks no session, and the clone includes its GTIDs. Only
+ * InnoDB data is cloned.
  *
  * @see <a href="https://dev.mysql.com/doc/refman/8.4/en/clone-plugin-local.html">Cloning data locally</a>
  */
@@ -67,13 +67,13 @@ final class MySqlFileStage implements FileStage {
                     target,
                     done -> progress.accept(
                             new SnapshotProgress("cloning", Math.min(99, 100.0 * done / Math.max(1, all)), 0, done)));
-            check(session); // of what was made meanwhile
+            check(session); // Covers tables that were created during the clone.
             log.info("engine cloned: position={} or later", position.text());
             return position;
         }
     }
 
-    /** Told how many bytes are there. */
+    /** Receives the number of bytes cloned so far. */
     @FunctionalInterface
     private interface Watch {
         void at(long bytes);
@@ -97,7 +97,7 @@ final class MySqlFileStage implements FileStage {
             Thread.currentThread().interrupt();
             throw new EngineException("interrupted while cloning the engine", e);
         } finally {
-            cloner.close(); // which ends the statement, too
+            cloner.close(); // This also aborts the statement.
         }
     }
 

@@ -13,11 +13,11 @@ import io.shareddb.protocol.wire.MalformedPacketException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions in MySQL's stream: a GTID event tells how many bytes its transaction has, so nothing else needs to be
- * understood.
+ * Finds transaction boundaries in MySQL's binlog stream. A GTID event contains the length of its transaction, so no
+ * other event needs to be parsed.
  *
- * <p>A heartbeat comes after events that we have already and between events when there are none: everything before its
- * place was sent, or is what we said that we have.
+ * <p>The engine sends a heartbeat after it has skipped events that the capture already has, and while it is idle. Every
+ * event before the position of a heartbeat was either sent or is part of the requested start position.
  */
 final class MySqlFramer implements TransactionFramer {
     private static final int STOP = 3;
@@ -25,7 +25,7 @@ final class MySqlFramer implements TransactionFramer {
 
     private MySqlPosition have;
     private @Nullable MySqlTransactionId last;
-    private long remaining; // bytes of the open transaction; 0 when none is open
+    private long remaining; // Bytes left in the current transaction; 0 between transactions.
 
     MySqlFramer(MySqlPosition from) {
         have = from;
@@ -74,7 +74,9 @@ final class MySqlFramer implements TransactionFramer {
         return EventRole.BEGIN;
     }
 
-    /** The event is shown without its checksum, so its header's length does not fit what is there. */
+    /**
+     * Parses a GTID event. The event arrives without its checksum, so the length in its header must be corrected first.
+     */
     private static MySqlGtidEvent read(EventHeader header, ByteBuf event) {
         ByteBuf copy = event.copy();
         try {

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How MySQL takes a copy. */
+/** The MySQL-specific steps of loading a snapshot. */
 final class MySqlLoadDialect implements LoadDialect {
-    /** Each statement is a transaction, whose undo log should stay small. */
+    /** The size limit of a statement. Each statement is a transaction, and its undo log should stay small. */
     private static final long STATEMENT_BYTES = 64L << 20;
 
     /**
-     * Passwords that were used before: the only part of the accounts that the server reads from its table each time.
+     * The table of previous passwords. It is the only account data that the server reads from its table on every use.
      */
     static final String PASSWORD_HISTORY = "password_history";
 
-    /** Of the system's tables, those that users may fill, and that named time zones come from. */
+    /** The system tables that define named time zones. Users may populate them. */
     static final List<String> TIME_ZONES = List.of(
             "time_zone",
             "time_zone_name",
@@ -51,7 +51,7 @@ final class MySqlLoadDialect implements LoadDialect {
                 "STOP REPLICA",
                 "RESET REPLICA ALL",
                 "SET GLOBAL event_scheduler=OFF",
-                "SET GLOBAL super_read_only=0", // clients are kept out by the proxy, and most of them by read_only
+                "SET GLOBAL super_read_only=0", // The proxy blocks clients, and read_only blocks most of them too.
                 "SET SESSION sql_log_bin=0, sql_mode='NO_AUTO_VALUE_ON_ZERO', time_zone='+00:00',"
                         + " foreign_key_checks=0, unique_checks=0, max_execution_time=0, innodb_strict_mode=0,"
                         + " sql_require_primary_key=0, net_read_timeout=3600, lock_wait_timeout=60");
@@ -66,7 +66,7 @@ final class MySqlLoadDialect implements LoadDialect {
         }
     }
 
-    /** They came as statements. */
+    /** Does nothing, because the accounts were loaded as statements. */
     @Override
     public void afterAccounts(AdminSession session) {}
 
@@ -78,7 +78,10 @@ final class MySqlLoadDialect implements LoadDialect {
                 + " max_error_count=1000, autocommit=0");
     }
 
-    /** Making the accounts wrote some history of its own; a new engine has time zones. */
+    /**
+     * Returns the statements that clear rows that already exist. Creating the accounts has written password history,
+     * and a new engine already has time zones.
+     */
     @Override
     public List<String> beforeRows(SnapshotFrame.Table table) {
         if (table.database().equals("mysql") && TIME_ZONES.contains(table.name())) {

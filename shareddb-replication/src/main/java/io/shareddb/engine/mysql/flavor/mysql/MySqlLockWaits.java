@@ -6,7 +6,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 
-/** The performance schema knows who waits for whom; where it is off, InnoDB's own report does. Stateless. */
+/**
+ * Reads lock waits from the performance schema, or from the InnoDB status output if the performance schema is disabled.
+ * Stateless.
+ */
 final class MySqlLockWaits implements ActivityReader.LockWaits {
     private static final String WAITS = "SELECT REQUESTING_ENGINE_TRANSACTION_ID, BLOCKING_ENGINE_TRANSACTION_ID"
             + " FROM performance_schema.data_lock_waits";

@@ -6,9 +6,9 @@ import io.shareddb.log.position.Gtid;
 import io.shareddb.protocol.binlog.MySqlGtidSet;
 
 /**
- * What a MySQL engine holds: its {@code gtid_executed}. Immutable value.
+ * The replication position of a MySQL engine, which is its {@code gtid_executed}. Immutable.
  *
- * @param set of all transactions
+ * @param set the GTIDs of all executed transactions
  */
 record MySqlPosition(MySqlGtidSet set) implements EnginePosition {
     /** The name of the engine family, which is stored with a position in the log and in snapshots. */
@@ -40,7 +40,7 @@ record MySqlPosition(MySqlGtidSet set) implements EnginePosition {
         return new MySqlPosition(set.plus(((MySqlTransactionId) gtid).gtid()));
     }
 
-    /** What is here and not in {@code other}. */
+    /** Returns the transactions that are in this position but not in {@code other}. */
     MySqlPosition minus(MySqlPosition other) {
         return new MySqlPosition(set.minus(other.set));
     }

@@ -11,9 +11,12 @@ import io.shareddb.protocol.binlog.MySqlGtidSet;
 import java.util.List;
 import java.util.TreeMap;
 
-/** What a replica of MySQL wants to hear. Its position is in the dump command; nothing needs to be said of it. */
+/**
+ * The MySQL-specific part of the relay's replication protocol. The replica sends its position in the dump command, and
+ * the relay does not need to confirm it.
+ */
 final class MySqlRelayDialect implements RelayDialect {
-    /** Not an engine's; GTIDs do not depend on it. */
+    /** The relay's server ID, which no engine uses. GTIDs do not depend on it. */
     static final long SERVER_ID = 0x5ba4eddbL;
 
     private static final int QUERY_HEADER_BYTES = 13;
@@ -39,7 +42,10 @@ final class MySqlRelayDialect implements RelayDialect {
     @Override
     public void writeOpening(EnginePosition from, ByteBuf out) {}
 
-    /** The GTID event is followed by a query event, whose text is {@code BEGIN} for a transaction of rows. */
+    /**
+     * Returns whether the events are a statement rather than row changes. The GTID event is followed by a query event,
+     * whose text is {@code BEGIN} for row changes.
+     */
     @Override
     public boolean isDefinition(ByteBuf head) {
         long second = head.readerIndex() + EventHeader.length(head);
@@ -62,7 +68,7 @@ final class MySqlRelayDialect implements RelayDialect {
         return SERVER_ID;
     }
 
-    /** An engine passes over events of its own server id, of which it may have lost the transactions. */
+    /** Returns true. An engine skips events with its own server ID, even if it has lost those transactions. */
     @Override
     public boolean rewritesServerId() {
         return true;
@@ -85,7 +91,7 @@ final class MySqlRelayDialect implements RelayDialect {
         return List.of("BEGIN", "COMMIT");
     }
 
-    /** {@code BEGIN} is an event of its own. */
+    /** Returns no statements, because MySQL logs {@code BEGIN} as a separate event. */
     @Override
     public List<String> impliedBy(ByteBuf gtidEvent) {
         return List.of();

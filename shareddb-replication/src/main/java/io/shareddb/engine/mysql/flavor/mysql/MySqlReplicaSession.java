@@ -15,9 +15,12 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What MySQL's I/O thread asks before the dump; which variable it names depends on its version. */
+/**
+ * Answers the queries that MySQL's I/O thread sends before it requests the binlog dump. The variable names depend on
+ * the MySQL version.
+ */
 final class MySqlReplicaSession implements ReplicaSession {
-    /** Ours, the same on every node, and no engine's. */
+    /** The relay's server UUID. It is the same on every node, and no engine uses it. */
     private static final String SERVER_UUID = "5ba4eddb-0000-4000-8000-000000000002";
 
     private static final Pattern HEARTBEAT = Pattern.compile("@(?:source|master)_heartbeat_period\\s*=\\s*(\\d+)");
@@ -55,7 +58,10 @@ final class MySqlReplicaSession implements ReplicaSession {
         return new Row(List.of(column), List.of(value));
     }
 
-    /** The old command is one, too: {@link #position} says what is wrong with it. */
+    /**
+     * Returns whether the command requests a binlog dump. The legacy command without GTIDs is included, so that
+     * {@link #position} can reject it with a clear message.
+     */
     @Override
     public boolean isDump(ByteBuf command) {
         int code = command.isReadable() ? command.getUnsignedByte(command.readerIndex()) : -1;

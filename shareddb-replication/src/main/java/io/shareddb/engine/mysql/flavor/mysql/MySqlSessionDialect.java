@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Client sessions on MySQL. */
+/** The MySQL-specific handling of client sessions. */
 final class MySqlSessionDialect implements SessionDialect {
     private static final TrackedVariables TRACKED = TrackedVariables.of(
             "autocommit",
@@ -24,7 +24,10 @@ final class MySqlSessionDialect implements SessionDialect {
             "gtid_next",
             "session_track_gtids");
 
-    /** The list comes last: from there on a change of what is in it is reported, and closes the session. */
+    /**
+     * Returns the statement that enables session tracking. The list of tracked variables is assigned last, because any
+     * later change of a listed variable is reported and would close the session.
+     */
     @Override
     public String setup(Set<String> variables) {
         return "SET SESSION session_track_gtids=OWN_GTID, session_track_schema=ON, session_track_state_change=ON,"
@@ -48,10 +51,10 @@ final class MySqlSessionDialect implements SessionDialect {
                 Locale.ROOT,
                 "SELECT WAIT_FOR_EXECUTED_GTID_SET(%s, %.3f)",
                 Quoting.string(set),
-                Math.max(1, timeout.toMillis()) / 1000.0); // 0 is for ever
+                Math.max(1, timeout.toMillis()) / 1000.0); // A timeout of 0 would wait forever.
     }
 
-    /** The commit of a session that waits for its quorum goes on waiting, whichever of these is used. */
+    /** Returns a {@code KILL} statement. Neither form interrupts a commit that is waiting for its quorum. */
     @Override
     public String kill(long connectionId, boolean queryOnly) {
         return "KILL " + (queryOnly ? "QUERY " : "CONNECTION ") + Long.toUnsignedString(connectionId);

@@ -27,12 +27,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies an engine over SQL within one consistent read. A backup lock keeps definitions as they are until the copy is
- * done: changes of rows go on meanwhile, changes of definitions and accounts wait.
+ * Takes a logical snapshot of a MySQL engine within one consistent read. A backup lock blocks DDL and account changes
+ * until the snapshot is complete, while DML continues.
  *
- * <p>MySQL does not tell of which position a consistent read is, so for the moment in which it begins nothing may
- * commit: on a follower its applier stops, on a leader a global read lock is taken. That moment lasts as long as tables
- * without transactions need to be copied, if there are any.
+ * <p>MySQL does not report the position of a consistent read, so commits are blocked while the read starts. On a
+ * follower the applier is stopped, and on a leader a global read lock is taken. Commits stay blocked until all
+ * non-transactional tables are copied.
  */
 final class MySqlSnapshotSource implements SqlSnapshotSource {
     private static final String SETUP = "SET SESSION sql_log_bin=0, sql_mode='', time_zone='+00:00',"
@@ -54,16 +54,16 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
         try (RowReaders readers = RowReaders.open(access, READERS, READER_SETUP);
                 BulkConnection plain = RowReaders.connect(access, READER_SETUP);
                 AdminSession side = AdminSession.open(access.administration())) {
-            side.discardOnClose(); // which also ends the locks
+            side.discardOnClose(); // Closing the connection releases the locks.
             return new Copy(readers, plain, side, target).run();
         }
     }
 
-    /** One copy. */
+    /** The state of one snapshot while it is taken. */
     private static final class Copy {
-        private final RowReaders readers; // the consistent read
-        private final BulkConnection plain; // reads the rows of tables that take no part in it
-        private final AdminSession side; // the locks and definitions
+        private final RowReaders readers; // The connections of the consistent read.
+        private final BulkConnection plain; // Reads tables outside the consistent read.
+        private final AdminSession side; // Holds the locks and reads the schema.
         private final CopyTarget copy;
         private Map<String, TableSize> sizes = Map.of();
 
@@ -83,7 +83,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
             MySqlPosition position;
             List<TableName> tables;
             if (following) {
-                stopApplier(); // before the backup lock, for which it may be waiting
+                stopApplier(); // Stop it first: it could otherwise block on the backup lock.
             }
             try {
                 side.execute("LOCK INSTANCE FOR BACKUP");
@@ -142,8 +142,9 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
         }
 
         /**
-         * Where tables without transactions exist, only after it has applied all that it received: such a table's
-         * change is made before its turn to commit comes, and a stop in between leaves it made but not counted.
+         * Stops the applier. If non-transactional tables exist, the applier first applies everything that it has
+         * received. Such a table is changed before the transaction's turn to commit, so an earlier stop could leave a
+         * change that the position does not include.
          */
         private void stopApplier() {
             boolean drain = Content.tables(side).stream().anyMatch(table -> hasRows(table) && !table.transactional());
@@ -169,7 +170,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
             }
         }
 
-        /** Unless somebody stopped all of replication meanwhile, who then wants it so. */
+        /** Restarts the applier, unless replication as a whole was deliberately stopped in the meantime. */
         private void resume() {
             boolean receives = side.row("SHOW REPLICA STATUS")
                     .filter(row -> !AdminSession.text(row, "replica_io_running").equals("No"))
@@ -201,7 +202,10 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
             copy.write(all);
         }
 
-        /** Servers of the engine FEDERATED, which cannot be shown. */
+        /**
+         * Writes the server definitions of the FEDERATED storage engine, for which there is no {@code SHOW CREATE}
+         * statement.
+         */
         private void writeServers() throws IOException {
             for (Map<String, @Nullable String> row : side.rows("SELECT Server_name AS name, Wrapper AS wrapper,"
                     + " Host AS host, Db AS `database`, Username AS user, Password AS password, Socket AS socket,"
@@ -222,7 +226,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
             }
         }
 
-        /** Before views, which may use them. */
+        /** Writes the stored routines. They must precede the views, which may call them. */
         private void writeRoutines() throws IOException {
             for (Map<String, @Nullable String> row :
                     side.rows("SELECT routine_schema AS rs, routine_name AS rn, routine_type AS rt FROM"
@@ -238,7 +242,7 @@ final class MySqlSnapshotSource implements SqlSnapshotSource {
             }
         }
 
-        /** Their times are of the time zone of the session that made them. */
+        /** Writes the scheduled events. The times of an event are in the time zone of the session that created it. */
         private void writeEvents() throws IOException {
             for (Map<String, @Nullable String> row :
                     side.rows("SELECT event_schema AS es, event_name AS en FROM information_schema.events"

@@ -8,13 +8,13 @@ import io.shareddb.protocol.binlog.MySqlGtidSet;
 import java.util.List;
 import java.util.Map;
 
-/** Identity of a transaction on MySQL: {@code uuid:number} or {@code uuid:tag:number}. Immutable value. */
+/** A MySQL GTID as the identity of a transaction: {@code uuid:number} or {@code uuid:tag:number}. Immutable. */
 record MySqlTransactionId(MySqlGtid gtid) implements Gtid {
     /**
-     * Reads one GTID, or the set that a session's tracker reports after a statement that committed several times. The
-     * last of them stands for all: a session commits one after the other.
+     * Parses a single GTID, or the GTID set that session tracking reports for a statement that committed several times.
+     * The last GTID represents the whole set, because a session commits sequentially.
      *
-     * @throws IllegalArgumentException if {@code text} is something else
+     * @throws IllegalArgumentException if {@code text} is neither a GTID nor a GTID set
      */
     static MySqlTransactionId parse(String text) {
         int colon = text.indexOf(':');

@@ -107,7 +107,7 @@ final class RefusedStatements {
             new Variable("CLONE_*", NONE, ENGINE),
             new Variable("OFFLINE_MODE", NONE, STOP));
 
-    /** Text without any of these holds nothing of the above. In lower case. */
+    /** Lower-case keywords for a fast pre-check: SQL text that contains none of them matches no rule above. */
     private static final List<String> HINTS = List.of(
             "sql_log_",
             "binlog",

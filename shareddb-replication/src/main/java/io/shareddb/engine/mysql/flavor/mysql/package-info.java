@@ -1,4 +1,4 @@
-/** MySQL behind the SPI of {@link io.shareddb.replication.engine}. Start at {@link MySqlFamily}. */
+/** The MySQL implementation of the SPI in {@link io.shareddb.replication.engine}. Start at {@link MySqlFamily}. */
 @NullMarked
 package io.shareddb.engine.mysql.flavor.mysql;
 

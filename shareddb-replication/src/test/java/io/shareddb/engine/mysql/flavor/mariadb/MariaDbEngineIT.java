@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Engines follow each other directly here, and acknowledge as native semi-sync replicas. */
+/** Tests role changes with engines that replicate directly from each other as native semi-sync replicas. */
 @Tag(Tags.MARIADB)
 class MariaDbEngineIT {
     private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -84,7 +84,7 @@ class MariaDbEngineIT {
             b.stopFollowing();
             b.prepareToLead(6);
             b.openForWrites();
-            // Appliers forget whether an event was disabled, and nobody has had the first engine record it.
+            // Appliers lose the disabled state of an event, and this test did not make the first engine record it.
             assertThat(second.query("SELECT event_name, status, definer FROM information_schema.events ORDER BY 1"))
                     .containsExactly(List.of("e", "ENABLED", "nobody@%"), List.of("off", "ENABLED", "root@%"));
             follow(a, first, second, MariaDbPosition.parse("0-105-5"));
@@ -95,7 +95,7 @@ class MariaDbEngineIT {
             assertThat(first.value("SELECT @@event_scheduler")).isEqualTo("OFF");
             assertThat(first.value("SELECT @@binlog_commit_wait_count")).isEqualTo("0");
 
-            // Each step again.
+            // Every step is idempotent.
             b.prepareToLead(6);
             b.openForWrites();
             follow(a, first, second, MariaDbPosition.parse("0-106-6"));
@@ -186,7 +186,10 @@ class MariaDbEngineIT {
         }
     }
 
-    /** The documents ask administrators of external engines for the option that a managed engine has. */
+    /**
+     * Asserts that the {@code slave_skip_errors} value of a managed engine is accepted. The documentation recommends
+     * the same value for external engines.
+     */
     private static void assertDocumentedSkipListIsAccepted(TestEngine engine) throws SQLException {
         assertThat(engine.value("SELECT @@slave_skip_errors")).isEqualTo("1269");
         try (AdminSession session = AdminSession.open(engine.process().access().administration())) {

@@ -68,7 +68,10 @@ class MariaDbFramerTest {
         return framer.next(EventHeader.peek(event), event);
     }
 
-    /** A GTID event with these flags and the events after it: only the last one ends it. */
+    /**
+     * Feeds a GTID event with the given flags, followed by {@code events}, and asserts that only the last event ends
+     * the transaction.
+     */
     private void transaction(int flags2, ByteBuf... events) {
         sequence++;
         assertThat(next(gtid(sequence, 0, flags2))).isEqualTo(BEGIN);
@@ -99,7 +102,7 @@ class MariaDbFramerTest {
         transaction(0x8d, query("XA COMMIT X'78',X'',1"));
         transaction(0x0c, event(INTVAR), event(RAND), event(USER_VAR), query("INSERT INTO t VALUES (1)"), event(0x10));
         transaction(0x0c, event(BEGIN_LOAD_QUERY), event(EXECUTE_LOAD_QUERY), event(0x10));
-        transaction(0x29, event(0xa5)); // compressed
+        transaction(0x29, event(0xa5)); // QUERY_COMPRESSED
         transaction(0x0c, query("COMMIT "), query("commit"), query("ROLLBACK TO a"), event(0x10));
     }
 

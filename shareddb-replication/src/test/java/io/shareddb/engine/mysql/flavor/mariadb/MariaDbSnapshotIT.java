@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader, a follower that follows it directly, and an engine to load copies into. */
+/**
+ * Tests snapshots with a leader, a follower that replicates directly from it, and a target engine that loads the
+ * snapshots.
+ */
 @Tag(Tags.MARIADB)
 class MariaDbSnapshotIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -41,13 +44,13 @@ class MariaDbSnapshotIT {
     @TempDir
     static Path directory;
 
-    @SuppressWarnings("NullAway.Init") // by start
+    @SuppressWarnings("NullAway.Init") // Set by start().
     private static TestEngine leader;
 
-    @SuppressWarnings("NullAway.Init") // by start
+    @SuppressWarnings("NullAway.Init") // Set by start().
     private static TestEngine follower;
 
-    @SuppressWarnings("NullAway.Init") // by start
+    @SuppressWarnings("NullAway.Init") // Set by start().
     private static TestEngine target;
 
     @BeforeAll
@@ -158,7 +161,7 @@ class MariaDbSnapshotIT {
         load(copy.toByteArray());
     }
 
-    /** Rows, and now and then a change of schema, account or routine. */
+    /** Writes rows until stopped, and occasionally changes the schema, a grant and a routine. */
     private static void write(AtomicBoolean stop, AtomicInteger written) {
         try (Connection client = leader.asClient();
                 Statement statement = client.createStatement()) {
@@ -200,7 +203,8 @@ class MariaDbSnapshotIT {
                                 leader.port(),
                                 leader.process().access().account()),
                         from);
-        // Several replicas of one master need ids of their own; those of a cluster have each its own operator.
+        // Replicas of one source need distinct server IDs. In a cluster, each replica has its own operator as its
+        // source.
         engine.execute("STOP SLAVE", "SET GLOBAL server_id=" + engine.port(), "START SLAVE");
     }
 

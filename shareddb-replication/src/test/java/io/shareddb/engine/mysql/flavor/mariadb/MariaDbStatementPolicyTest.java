@@ -228,7 +228,7 @@ class MariaDbStatementPolicyTest {
                 .isEmpty();
     }
 
-    /** Every cut of every example ends, and nothing harmless becomes refused by what comes after it. */
+    /** Checks that the policy terminates on random text and gives the same result for a builder and a string. */
     @Test
     void anyTextEnds() {
         java.util.Random random = new java.util.Random(7);

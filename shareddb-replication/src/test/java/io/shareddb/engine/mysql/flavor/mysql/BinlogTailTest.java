@@ -19,7 +19,7 @@ class BinlogTailTest {
     @TempDir
     Path data;
 
-    /** Three transactions, numbers 5 to 7. */
+    /** Writes a binlog with three transactions, numbered 5 to 7. */
     private Path binlog(boolean inUse) throws IOException {
         ByteBuf file = Unpooled.buffer().writeInt(0xfe62696e);
         ByteBuf format = event(15, 122, inUse ? 1 : 0);

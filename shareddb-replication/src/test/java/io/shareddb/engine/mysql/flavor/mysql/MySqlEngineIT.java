@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs where a MySQL is installed; see {@link TestEngines}. */
+/** Tests role changes on a real MySQL server. Runs only if MySQL is installed; see {@link TestEngines}. */
 @Tag(Tags.MYSQL)
 class MySqlEngineIT {
     private static final Duration LIMIT = Duration.ofSeconds(20);

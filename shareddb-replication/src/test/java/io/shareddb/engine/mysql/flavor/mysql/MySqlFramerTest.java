@@ -19,8 +19,12 @@ import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 class MySqlFramerTest {
-    /** Of MySQL 9.7: one INSERT of 277 bytes, GTID 16cd9db7-e6d2-11f1-87aa-02fc00000001:28; without its checksum. */
-    private static final String GTID = "c288036b 21 66000000 4f000000 4ce69f01 0000" // header: 79 bytes
+    /**
+     * A GTID event recorded from MySQL 9.7, without its checksum. It starts an INSERT transaction of 277 bytes with the
+     * GTID 16cd9db7-e6d2-11f1-87aa-02fc00000001:28.
+     */
+    // The header; the event has 79 bytes.
+    private static final String GTID = "c288036b 21 66000000 4f000000 4ce69f01 0000"
             + "00 16cd9db7e6d211f187aa02fc00000001 1c00000000000000 02 0100000000000000 1a00000000000000"
             + "da4783ade66006 fc1501 50620100";
 
@@ -46,9 +50,9 @@ class MySqlFramerTest {
     void transactionEndsWhereItsLengthSays() {
         assertThat(next(hex(GTID))).isEqualTo(BEGIN);
         assertThat(framer.gtid().text()).isEqualTo(UUID + ":28");
-        assertThat(next(event(2, 75))).isEqualTo(PART); // QUERY, whatever it says
-        assertThat(next(event(16, 40))).isEqualTo(PART); // XID does not end it
-        assertThat(next(event(27, 50))).isEqualTo(SKIP); // a heartbeat is not part of it
+        assertThat(next(event(2, 75))).isEqualTo(PART); // The text of a QUERY is irrelevant.
+        assertThat(next(event(16, 40))).isEqualTo(PART); // An XID does not end the transaction.
+        assertThat(next(event(27, 50))).isEqualTo(SKIP); // A heartbeat is not part of the transaction.
         assertThat(next(event(30, 83))).isEqualTo(END);
     }
 
@@ -66,7 +70,10 @@ class MySqlFramerTest {
         assertThat(next(event(3, 30))).isEqualTo(SKIP);
     }
 
-    /** It tells how far what we said that we have reaches: a commit whose acknowledgement was lost waits there. */
+    /**
+     * The heartbeat gives the binlog offset of the requested start position. A commit whose acknowledgement was lost is
+     * waiting for that offset.
+     */
     @Test
     void heartbeatBetweenTransactionsMayBeAcknowledged() {
         assertThat(next(event(27, 50))).isEqualTo(START);

@@ -39,7 +39,7 @@ class MySqlPositionTest {
                 .isEqualTo(A + ":5-6," + B + ":1");
     }
 
-    /** A procedure that commits three times has one OK. */
+    /** A procedure that commits three times reports all three GTIDs in one OK packet. */
     @Test
     void lastOfSeveralCommitsStandsForAll() {
         assertThat(family.gtid(A + ":3648-3650").text()).isEqualTo(A + ":3650");

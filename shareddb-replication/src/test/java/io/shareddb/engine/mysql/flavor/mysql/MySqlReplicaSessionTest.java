@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class MySqlReplicaSessionTest {
     private final ReplicaSession session = new MySqlReplicaSession();
 
-    /** In the words of MySQL 9.7's I/O thread. */
+    /** The queries are those that the I/O thread of MySQL 9.7 sends. */
     @Test
     void everyQuestionIsAnswered() {
         answers("SELECT @@GLOBAL.SERVER_ID", "1537535451");

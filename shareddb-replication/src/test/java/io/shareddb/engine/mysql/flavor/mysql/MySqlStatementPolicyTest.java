@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What MySQL adds; reading statements is tested with MariaDB's table. */
+/** Tests the MySQL-specific rules. Statement parsing is tested with MariaDB's rules. */
 class MySqlStatementPolicyTest {
     private final StatementPolicy policy = new MySqlFamily().statements();
 

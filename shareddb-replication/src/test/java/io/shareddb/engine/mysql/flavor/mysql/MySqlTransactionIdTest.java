@@ -14,7 +14,7 @@ class MySqlTransactionIdTest {
         assertThat(last(":orders:23")).isEqualTo(SOURCE + ":orders:23");
     }
 
-    /** A procedure commits several times, and others commit in between. */
+    /** A procedure can commit several times while other sessions commit in between. */
     @Test
     void lastOfSeveralStandsForAll() {
         assertThat(last(":5-204")).isEqualTo(SOURCE + ":204");

@@ -13,24 +13,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes an {@code ALTER TABLE} as a compound statement whose parts have the same result on every engine. Used once.
+ * Rewrites an {@code ALTER TABLE} as a compound statement whose steps have the same result on every engine. An instance
+ * is used only once.
  *
  * <ol>
- *   <li>Each of the {@link StagedColumns} is added as an invisible column, and gets the leader's values.
- *   <li>Where the order of the rows matters and no key decides it, all engines get the leader's order.
- *   <li>The client's statement follows whole. It changes the invisible columns instead of adding new ones.
+ *   <li>Each of the {@link StagedColumns} is added as an invisible column and filled with the leader's values.
+ *   <li>If the row order matters and no key determines it, all engines adopt the leader's order.
+ *   <li>The client's statement runs as a single statement. It changes the invisible columns instead of adding new ones.
  * </ol>
  *
- * <p>Only the last step changes what clients see, so a statement that fails has no effect. Values travel as an
- * {@code UPDATE}. Where that would fire triggers or be slow, they travel in a second table that changes places with the
- * table's content ({@code EXCHANGE PARTITION}).
+ * <p>Only the last step is visible to clients, so a failed statement has no effect. The values are replicated by an
+ * {@code UPDATE}. If that would fire triggers or be slow, they are written to a staging table, whose content is then
+ * swapped with that of the table by {@code EXCHANGE PARTITION}.
  */
 final class ExactAlter {
-    /** Of every text that this class writes. */
+    /** The prefix of every compound statement that this class generates. */
     static final String BEGINNING = "SET STATEMENT group_concat_max_len=1048576, sql_big_selects=1, sql_safe_updates=0"
             + " FOR BEGIN NOT ATOMIC DECLARE shareddb_rows,";
 
-    /** Without an index, followers search the whole table for each row of an {@code UPDATE}. */
+    /**
+     * The row count from which an {@code UPDATE} needs an index. Without one, followers scan the whole table for each
+     * updated row.
+     */
     private static final int FEW_ROWS = 2_000;
 
     private static final int ACCESS_DENIED = 1044;
@@ -58,8 +62,11 @@ final class ExactAlter {
     private final SqlBlock block;
 
     /**
-     * @param settings {@code SET STATEMENT … FOR} under which all engines compute the same; empty for none
-     * @param alwaysCopied the engine copies the table for any new column
+     * Prepares the rewrite of one statement.
+     *
+     * @param settings the {@code SET STATEMENT … FOR} prefix under which all engines compute the same values, or empty
+     *     if none is needed
+     * @param alwaysCopied whether the engine copies the table for any new column
      */
     ExactAlter(Definition definition, String settings, boolean alwaysCopied, boolean backslashEscapes) {
         alter = definition.alter().orElseThrow();
@@ -71,7 +78,11 @@ final class ExactAlter {
         block = new SqlBlock(backslashEscapes);
     }
 
-    /** @param original the client's statement, without {@code SET STATEMENT} */
+    /**
+     * Returns the compound statement.
+     *
+     * @param original the client's statement, without {@code SET STATEMENT}
+     */
     String text(String original) {
         block.statement(BEGINNING + " shareddb_counter BIGINT UNSIGNED");
         block.statement("DECLARE shareddb_list, shareddb_column LONGTEXT CHARSET utf8mb4");
@@ -103,7 +114,10 @@ final class ExactAlter {
         return block + "END";
     }
 
-    /** A statement that removes what {@link #text} leaves when it fails. The engine runs no handler after a kill. */
+    /**
+     * Returns a statement that removes the invisible columns and the staging table if {@link #text} fails. The engine
+     * runs no error handler after a kill.
+     */
     String cleanup() {
         String columns = Stream.concat(staged.all().stream().map(staged::name), Stream.of(orderColumn))
                 .map(name -> "DROP IF EXISTS " + name)
@@ -116,7 +130,10 @@ final class ExactAlter {
                 + block.literal(altering(columns)) + "; END IF; END";
     }
 
-    /** Without the lock, rows that others insert meanwhile get the invisible column's default. */
+    /**
+     * Locks the table if the account is allowed to. Without the lock, rows that other sessions insert concurrently get
+     * the default of the invisible column.
+     */
     private void lockIfPermitted() {
         block.statement("BEGIN DECLARE EXIT HANDLER FOR " + ACCESS_DENIED + " SET shareddb_locked=FALSE");
         lock();
@@ -183,7 +200,10 @@ final class ExactAlter {
         sendRows(() -> update(assignments), "column_name NOT IN " + names, FILL_RECIPE);
     }
 
-    /** The table stays locked from here on: each engine would put new rows in an order of its own. */
+    /**
+     * Replicates the leader's row order. The table stays locked from this point, because each engine would order new
+     * rows differently.
+     */
     private void order() {
         block.when(usesSequence(), () -> block.refuse(ORDER_RECIPE));
         block.when("NOT shareddb_locked", this::lock);
@@ -198,7 +218,12 @@ final class ExactAlter {
                 ORDER_RECIPE);
     }
 
-    /** @param kept a condition on the columns whose values a second table takes over; others get their defaults */
+    /**
+     * Replicates the leader's rows, either by an {@code UPDATE} or through the staging table.
+     *
+     * @param kept a condition that selects the columns to copy to the staging table; all other columns get their
+     *     defaults
+     */
     private void sendRows(Runnable byUpdate, String kept, String recipe) {
         block.when(table.isVersioned(), () -> block.refuse(recipe));
         probeTriggerPrivilege();
@@ -216,8 +241,8 @@ final class ExactAlter {
     }
 
     /**
-     * Triggers are hidden from accounts without the privilege {@code TRIGGER}, which may come from a role. So this
-     * tries a trigger that cannot be created, and looks at the error.
+     * Detects whether the account can see triggers. That requires the {@code TRIGGER} privilege, which may come from a
+     * role. The probe therefore tries to create an invalid trigger and checks the error code.
      */
     private void probeTriggerPrivilege() {
         block.statement("BEGIN DECLARE EXIT HANDLER FOR " + UNKNOWN_COLUMN + " SET shareddb_sees_triggers=TRUE");
@@ -231,7 +256,7 @@ final class ExactAlter {
         return "((NOT shareddb_sees_triggers) OR " + table.hasTrigger(event) + ")";
     }
 
-    /** Columns with {@code ON UPDATE} keep their values. */
+    /** Adds the {@code UPDATE}. Columns with {@code ON UPDATE} keep their values. */
     private void update(String assignments) {
         block.statement("SET shareddb_list="
                 + table.columns(
@@ -242,7 +267,10 @@ final class ExactAlter {
         block.statement(COMMIT);
     }
 
-    /** MariaDB cannot lock a sequence twice. Before 11.4, the validation of an exchange waits for its own locks. */
+    /**
+     * Returns a condition that is true if {@code EXCHANGE PARTITION} cannot be used. MariaDB cannot lock a sequence
+     * twice. Before 11.4, the validation of an exchange waits for its own locks.
+     */
     private String cannotExchange() {
         long sequences = staged.parts(Source.SEQUENCE).count();
         return String.join(
@@ -281,7 +309,7 @@ final class ExactAlter {
         sendCounter();
     }
 
-    /** Ids that were rolled back are used up on the leader alone. */
+    /** Replicates the {@code AUTO_INCREMENT} counter, because rolled-back inserts consume IDs only on the leader. */
     private void sendCounter() {
         block.when(
                 "shareddb_counter IS NOT NULL",
@@ -292,7 +320,10 @@ final class ExactAlter {
         return allSettings + "ALTER TABLE " + alter.table() + " " + items;
     }
 
-    /** MariaDB cannot alter such a table under a lock. */
+    /**
+     * Returns a condition that is true if the table uses a sequence. MariaDB cannot alter such a table while it is
+     * locked.
+     */
     private String usesSequence() {
         return staged.parts(Source.SEQUENCE).findAny().isPresent() ? "TRUE" : table.usesSequence();
     }
@@ -301,7 +332,7 @@ final class ExactAlter {
         return table.has("columns", "column_name=" + block.literal(name));
     }
 
-    /** A variable of the block; false if {@code IF NOT EXISTS} finds the column. */
+    /** Returns the name of a block variable that is false if {@code IF NOT EXISTS} finds that the column exists. */
     private String isNew(NewColumn column) {
         return staged.name(column) + "_is_new";
     }

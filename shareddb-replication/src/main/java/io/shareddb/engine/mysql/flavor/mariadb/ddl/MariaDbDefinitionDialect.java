@@ -10,9 +10,12 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Asks the session for its {@link SessionFacts}, and leaves the rest to a {@link TextRewriter}. */
+/**
+ * Makes DDL deterministic on MariaDB. Queries the {@link SessionFacts} of the session and delegates the rewriting to a
+ * {@link TextRewriter}.
+ */
 public final class MariaDbDefinitionDialect implements DefinitionDialect {
-    /** The engine checks longer texts itself. */
+    /** The size limit for fetching a prepared text. The engine checks longer texts itself. */
     private static final int MAX_PREPARED_BYTES = 256 << 10;
 
     @Override
@@ -21,8 +24,8 @@ public final class MariaDbDefinitionDialect implements DefinitionDialect {
     }
 
     /**
-     * If the first statement prepares a text from variables, two more words follow the facts: that text in hexadecimal,
-     * and the client's character set.
+     * Returns the query for the session facts. If the first statement prepares a text from variables, the result has
+     * two more fields: that text in hexadecimal, and the client's character set.
      */
     @Override
     public String question(String text, boolean backslashEscapes) {

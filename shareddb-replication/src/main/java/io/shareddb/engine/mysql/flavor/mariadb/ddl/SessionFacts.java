@@ -11,29 +11,29 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the session that is about to execute definitions has answered to {@link #question}.
+ * The result of evaluating {@link #question} in the session that is about to execute DDL.
  *
- * @param words the names of each {@link Fact} that holds, and of each {@link DefinitionSetting} that differs from its
- *     global value; and the flags of the global {@code old_mode}, each behind a plus sign
+ * @param words the name of each {@link Fact} that is true, the name of each {@link DefinitionSetting} that differs from
+ *     its global value, and the flags of the global {@code old_mode}, each prefixed with a plus sign
  */
 record SessionFacts(Set<String> words) {
     /** A regular expression for the modes of {@link Fact#HIDES_OPTIONS}. */
     static final String HIDING_MODES = "'ANSI(?!_)|ORACLE|MSSQL|DB2|MAXDB|POSTGRESQL|MYSQL[0-9]+|NO_[A-Z]+_OPTIONS'";
 
-    /** What may hold besides. */
+    /** A property of the session, the server or the affected tables. */
     enum Fact {
         UTF8_IS_UTF8MB4,
         ORACLE,
         SINCE_11_2,
-        /** Its {@code sql_mode} hides options in {@code SHOW CREATE TABLE}. */
+        /** The session's {@code sql_mode} hides options in {@code SHOW CREATE TABLE}. */
         HIDES_OPTIONS,
-        /** All engines number the rows alike in the table that the first statement alters. */
+        /** All engines number the rows identically in the table that the first statement alters. */
         ORDERED,
-        /** The first statement renames a temporary table; not known before 11.2. */
+        /** The first statement renames a temporary table. This cannot be detected before MariaDB 11.2. */
         RENAMES_TEMPORARY,
-        /** One of the altered tables is. */
+        /** One of the altered tables is partitioned. */
         PARTITIONED,
-        /** One of the altered tables is copied for any new column. */
+        /** Adding any column copies one of the altered tables. */
         COPIES
     }
 
@@ -41,7 +41,7 @@ record SessionFacts(Set<String> words) {
         return new SessionFacts(Set.copyOf(List.of(answer.split(",", -1))));
     }
 
-    /** An expression that yields the answer. */
+    /** Returns an SQL expression that evaluates to the comma-separated facts. */
     static String question(List<Definition> definitions, boolean backslashEscapes) {
         Set<String> facts = new LinkedHashSet<>();
         facts.add(when("NOT FIND_IN_SET('UTF8_IS_UTF8MB3',@@old_mode)", Fact.UTF8_IS_UTF8MB4));
@@ -82,7 +82,7 @@ record SessionFacts(Set<String> words) {
         return setting == DefinitionSetting.BLOCK_ENCRYPTION_MODE;
     }
 
-    /** Each flag behind a comma. */
+    /** Returns the flags of the global {@code old_mode}, each prefixed with a comma. */
     String globalOldMode() {
         return words.stream()
                 .filter(word -> word.startsWith("+"))
@@ -98,7 +98,7 @@ record SessionFacts(Set<String> words) {
         return words.contains(setting.name());
     }
 
-    /** Those that this engine has and that its clients may set. */
+    /** Returns the settings that this engine version supports and that clients may set. */
     List<DefinitionSetting> settings() {
         return Stream.of(DefinitionSetting.values())
                 .filter(setting -> setting != DefinitionSetting.INNODB_FT_USER_STOPWORD_TABLE)

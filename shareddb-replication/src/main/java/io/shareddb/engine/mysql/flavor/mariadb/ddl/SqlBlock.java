@@ -2,7 +2,7 @@ package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 
 import io.shareddb.engine.mysql.sql.TextTooLargeException;
 
-/** The text of a compound statement, written from top to bottom. One thread. */
+/** Builds the text of a compound statement from top to bottom. Not thread-safe. */
 final class SqlBlock {
     private final StringBuilder text = new StringBuilder(4_096);
     private final boolean backslashEscapes;
@@ -21,7 +21,7 @@ final class SqlBlock {
         return literal(value, backslashEscapes);
     }
 
-    /** Adds what statements follow, such as {@code IF … THEN}. */
+    /** Adds a clause that is followed by statements, such as {@code IF … THEN}. */
     void open(String clause) {
         text.append(clause).append(' ');
     }
@@ -30,12 +30,15 @@ final class SqlBlock {
         TextTooLargeException.check(text.append(sql).append("; "));
     }
 
-    /** Adds a statement that is parsed when its turn comes. Blocks permit {@code LOCK TABLES} in no other way. */
+    /**
+     * Adds a statement as dynamic SQL, which is parsed only when it is executed. This is the only way to use
+     * {@code LOCK TABLES} in a block.
+     */
     void dynamic(String sql) {
         statement("EXECUTE IMMEDIATE " + literal(sql));
     }
 
-    /** Adds a statement whose text is made of the results of {@code expressions}. */
+    /** Adds a dynamic statement whose text is the concatenation of the values of {@code expressions}. */
     void assembled(String... expressions) {
         statement("EXECUTE IMMEDIATE CONCAT_WS(' '," + String.join(",", expressions) + ")");
     }
@@ -46,7 +49,7 @@ final class SqlBlock {
         statement("END IF");
     }
 
-    /** Adds error 1235. */
+    /** Adds a statement that raises error 1235 with the given message. */
     void refuse(String message) {
         statement("SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1235, MESSAGE_TEXT=" + literal(message));
     }

@@ -15,15 +15,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The new columns of an {@code ALTER TABLE} whose values the leader computes beforehand, in invisible columns: those
- * with an open default, and those that such a default reads. Immutable.
+ * The new columns of an {@code ALTER TABLE} whose values the leader computes in advance in invisible columns. These are
+ * the columns with a non-deterministic default, and the new columns that such a default references. Immutable.
  */
 final class StagedColumns {
-    /** Signs that the engine would copy the table, and so compute {@code RAND()} for each row. */
+    /**
+     * Keywords that indicate that the engine would copy the table, and therefore evaluate {@code RAND()} for each row.
+     */
     private static final Pattern COPIES =
             Pattern.compile("(?i)\\b(COPY|STORED|PERSISTENT|MODIFY|CHANGE|FOREIGN|CHECK|ENGINE|CONVERT)\\b");
 
-    /** Yields a literal for the value at {@code ?}. Strings are hexadecimal, whatever their character set. */
+    /**
+     * An SQL template that converts the value at {@code ?} to a literal. Strings become hexadecimal, regardless of
+     * their character set.
+     */
     private static final String AS_LITERAL = "CASE WHEN ? IS NULL THEN ' NULL '"
             + " WHEN CHARSET(?)=CHARSET(CONCAT(?)) THEN CONCAT(' CONVERT(X''',HEX(?),''' USING ',"
             + "CONVERT(CHARSET(?) USING ascii),') ')"
@@ -38,7 +43,11 @@ final class StagedColumns {
     private final List<NewColumn> columns = new ArrayList<>();
     private final List<NewColumn> byRow;
 
-    /** @param alwaysCopied the engine copies the table whatever the statement says */
+    /**
+     * Selects the columns to stage.
+     *
+     * @param alwaysCopied whether the engine copies the table regardless of the statement
+     */
     StagedColumns(AlterTable alter, String prefix, boolean alwaysCopied) {
         this.alter = alter;
         this.prefix = prefix;
@@ -70,7 +79,10 @@ final class StagedColumns {
         return List.copyOf(columns);
     }
 
-    /** Those whose values travel as changes of rows. The others have theirs in the text of a definition. */
+    /**
+     * Returns the columns whose values are replicated as row changes. The values of the remaining columns are
+     * replicated as literals in the DDL text.
+     */
     List<NewColumn> byRow() {
         return byRow;
     }
@@ -89,12 +101,15 @@ final class StagedColumns {
                 .filter(part -> part.source() == source);
     }
 
-    /** Of the invisible column that stands for it. */
+    /** Returns the name of the invisible column that stages {@code column}. */
     String name(NewColumn column) {
         return prefix + "_" + columns.indexOf(column);
     }
 
-    /** Its default, which reads invisible columns in place of new ones. */
+    /**
+     * Returns the default expression of {@code column}, with references to new columns replaced by their invisible
+     * columns.
+     */
     String expression(NewColumn column) {
         return column.value().parts().stream()
                 .map(part -> read(part).map(other -> " " + name(other)).orElse(part.text()))
@@ -107,7 +122,10 @@ final class StagedColumns {
                 .findFirst();
     }
 
-    /** An expression that yields the text of its default, with literals for what only the leader's session knows. */
+    /**
+     * Returns an SQL expression that evaluates to the text of the column's default. Values that only the leader's
+     * session can compute are replaced by literals.
+     */
     static String withValues(NewColumn column, UnaryOperator<String> literal) {
         return column.value().parts().stream()
                 .map(part -> part.source() == Source.SESSION || part.source() == Source.RANDOM
@@ -116,7 +134,10 @@ final class StagedColumns {
                 .collect(Collectors.joining(",", "CONCAT('(',", ",')')"));
     }
 
-    /** The item that turns the invisible column into the client's, at the place that {@code ADD} would give it. */
+    /**
+     * Returns the clause that turns the invisible column into the client's column, at the position that {@code ADD}
+     * would give it.
+     */
     String reveal(NewColumn column) {
         Optional<NewColumn> last = Optional.empty();
         for (NewColumn earlier : alter.columns().subList(0, alter.columns().indexOf(column))) {

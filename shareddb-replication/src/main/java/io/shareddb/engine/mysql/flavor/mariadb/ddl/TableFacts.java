@@ -6,18 +6,22 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * SQL expressions that tell what a table is like when they are evaluated.
+ * Builds SQL expressions that inspect a table at the time when they are evaluated.
  *
- * @param schema an expression for its database
- * @param name one for its name
+ * @param schema an SQL expression for the database name
+ * @param name an SQL expression for the table name
  */
 record TableFacts(String schema, String name) {
-    /** In {@link #columns}: a column's name in backticks. */
+    /** The column name in backticks, for use with {@link #columns}. */
     static final String QUOTED_COLUMN = "'`',REPLACE(column_name,'`','``'),'`'";
 
     private static final int MAX_NAME_BYTES = 1_000;
 
-    /** @param database empty for the session's */
+    /**
+     * Creates the expressions for the named table.
+     *
+     * @param database the database name, or empty for the session's default database
+     */
     static TableFacts of(String database, String name, boolean backslashEscapes) {
         TextTooLargeException.check(database.length() + (long) name.length(), MAX_NAME_BYTES, "bytes for a name");
         return new TableFacts(
@@ -25,17 +29,23 @@ record TableFacts(String schema, String name) {
                 SqlBlock.literal(name, backslashEscapes));
     }
 
-    /** With an alias, because variables of a routine hide columns of the same name. */
+    /**
+     * Returns the {@code FROM} and {@code WHERE} clauses for this table. The view needs an alias, because routine
+     * variables shadow columns of the same name.
+     */
     private String from(String view) {
         return " FROM information_schema." + view + " i WHERE i.table_schema=" + schema + " AND i.table_name=" + name;
     }
 
-    /** {@code view} of {@code information_schema} has a row about it that meets {@code condition}. */
+    /**
+     * Returns a condition that is true if {@code view} in {@code information_schema} has a row for this table that
+     * meets {@code condition}.
+     */
     String has(String view, String condition) {
         return "EXISTS (SELECT 1" + from(view) + " AND " + condition + ")";
     }
 
-    /** Never true before 11.2. */
+    /** Returns a condition that is true for a temporary table. It is never true before MariaDB 11.2. */
     String isTemporary() {
         return has("tables", "i.table_type='TEMPORARY'");
     }
@@ -51,7 +61,7 @@ record TableFacts(String schema, String name) {
         return has("partitions", "partition_name IS NOT NULL");
     }
 
-    /** Its engine adds no column in place. */
+    /** Returns a condition that is true if the storage engine cannot add a column in place. */
     String isAlwaysCopied() {
         return has("tables", "engine<>'InnoDB'");
     }
@@ -60,7 +70,7 @@ record TableFacts(String schema, String name) {
         return has("tables", "table_type='SYSTEM VERSIONED'");
     }
 
-    /** An index tells all rows apart. */
+    /** Returns a condition that is true if an index uniquely identifies every row. */
     String hasKey() {
         return has(
                 "statistics",
@@ -68,12 +78,12 @@ record TableFacts(String schema, String name) {
                         + " HAVING index_name='PRIMARY' OR SUM(nullable='YES' OR sub_part IS NOT NULL OR index_type='HASH')=0");
     }
 
-    /** Every engine reads the rows in the same order. */
+    /** Returns a condition that is true if every engine reads the rows in the same order. */
     String isOrdered() {
         return "(" + has("tables", "engine='InnoDB'") + " AND " + hasKey() + ")";
     }
 
-    /** The next {@code AUTO_INCREMENT}, or NULL. */
+    /** Returns an expression for the next {@code AUTO_INCREMENT} value, which is NULL if the table has none. */
     String counter() {
         return "(SELECT MAX(auto_increment)" + from("tables") + ")";
     }
@@ -83,29 +93,36 @@ record TableFacts(String schema, String name) {
     }
 
     /**
-     * Never true for an account without the privilege {@code TRIGGER}.
+     * Returns a condition that is true if the table has a matching trigger. It is never true for an account without the
+     * {@code TRIGGER} privilege.
      *
-     * @param event a pattern for {@code LIKE}
+     * @param event a {@code LIKE} pattern for the trigger event
      */
     String hasTrigger(String event) {
         return "EXISTS (SELECT 1 FROM information_schema.triggers WHERE event_object_schema=" + schema
                 + " AND event_object_table=" + name + " AND event_manipulation LIKE '" + event + "')";
     }
 
-    /** As a parent or as a child. */
+    /** Returns a condition that is true if the table is the parent or the child of a foreign key. */
     String hasForeignKey() {
         return "(" + has("key_column_usage", "referenced_table_name IS NOT NULL")
                 + " OR EXISTS (SELECT 1 FROM information_schema.referential_constraints WHERE unique_constraint_schema="
                 + schema + " AND referenced_table_name=" + name + "))";
     }
 
-    /** {@code each} for the columns that are not generated and meet {@code condition}, with commas; NULL for none. */
+    /**
+     * Returns an expression that evaluates {@code each} for the non-generated columns that meet {@code condition}, and
+     * joins the results with commas. Its value is NULL if no column matches.
+     */
     String columns(String each, String condition) {
         return "(SELECT GROUP_CONCAT(" + each + ")" + from("columns") + " AND is_generated='NEVER' AND " + condition
                 + ")";
     }
 
-    /** A column to partition by, which every unique key has to contain; NULL if there is none. */
+    /**
+     * Returns an expression for a column to partition by, which must be part of every unique key. Its value is NULL if
+     * there is no such column.
+     */
     String partitionColumn() {
         return columns(
                 QUOTED_COLUMN + " LIMIT 1",

@@ -25,25 +25,30 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Rewrites the definitions of one text, wherever they stand. Its result needs no rewriting, so dumps of routines can be
- * loaded again. Used once.
+ * Rewrites all DDL statements in one SQL text, including nested ones. The rewrite is idempotent, so dumps of routines
+ * can be loaded again. An instance is used only once.
  *
  * <ul>
- *   <li>An {@code ALTER TABLE} that leaves something open becomes an {@link ExactAlter}.
- *   <li>MariaDB's binlog carries only some settings of the session, and its appliers ignore {@code SET STATEMENT}. So
- *       definitions are executed under the settings that appliers have.
- *   <li>{@code RENAME TABLE} reaches the binlog also for temporary tables, {@code ALTER TABLE … RENAME} does not.
- *   <li>{@link MemoryTables} get InnoDB.
+ *   <li>A non-deterministic {@code ALTER TABLE} becomes an {@link ExactAlter}.
+ *   <li>MariaDB's binlog records only some session settings, and its appliers ignore {@code SET STATEMENT}. DDL is
+ *       therefore executed with the settings that the appliers use.
+ *   <li>{@code RENAME TABLE} is written to the binlog even for temporary tables, so they are renamed with {@code ALTER
+ *       TABLE … RENAME}, which is not.
+ *   <li>{@link MemoryTables} are changed to InnoDB.
  * </ul>
  */
 final class TextRewriter {
     /**
-     * Since 11.2 others may write while {@code ALTER TABLE} copies a table. Of a partitioned one, the copy keeps what
-     * they roll back (seen with 11.4.5), which no other engine has. This makes them wait, as before 11.2.
+     * The {@code old_mode} flag that blocks writers while {@code ALTER TABLE} copies a table, as was the default before
+     * 11.2. Without it, the copy of a partitioned table keeps rows that concurrent writers roll back (seen with
+     * 11.4.5), and no other engine has these rows.
      */
     private static final String LOCKING_COPY = "LOCK_ALTER_TABLE_COPY";
 
-    /** The binlog has {@code CREATE TABLE … SELECT} as {@code SHOW CREATE TABLE} shows it to the session. */
+    /**
+     * Removes the SQL modes that hide table options. The binlog records {@code CREATE TABLE … SELECT} in the form in
+     * which {@code SHOW CREATE TABLE} shows it to the session.
+     */
     private static final String SHOWS_OPTIONS =
             "sql_mode=REGEXP_REPLACE(@@sql_mode," + SessionFacts.HIDING_MODES + ",',')";
 
@@ -77,13 +82,21 @@ final class TextRewriter {
         this.isTemporary = isTemporary;
     }
 
-    /** @param prepared the text that the first statement prepares from variables, if that is known */
+    /**
+     * Rewrites the DDL statements in {@code sql}.
+     *
+     * @param prepared the text that the first statement prepares from variables, if it is known
+     */
     Rewriting rewrite(String sql, Optional<String> prepared) {
         String result = text(sql, prepared, Placement.FIRST);
         return new Rewriting(result, cleanup, refusal);
     }
 
-    /** @param outer where the text itself stands */
+    /**
+     * Rewrites a top-level or embedded text.
+     *
+     * @param outer the placement of the text itself
+     */
     private String text(String sql, Optional<String> prepared, Placement outer) {
         if (sql.startsWith(ExactAlter.BEGINNING)) {
             return sql;
@@ -138,7 +151,11 @@ final class TextRewriter {
         return out.append(sql, copied, sql.length()).toString();
     }
 
-    /** @param mentioned the settings that the text may change itself */
+    /**
+     * Rewrites one DDL statement.
+     *
+     * @param mentioned the settings that the text itself may change
+     */
     private String definition(
             String text, Definition definition, Placement placement, Set<DefinitionSetting> mentioned) {
         if (!definition.renames().isEmpty()) {
@@ -164,7 +181,7 @@ final class TextRewriter {
         }
         String spelled = DefinitionText.withUtf8As(utf8(), own, backslashEscapes);
         if (definition.settings().toLowerCase(Locale.ROOT).contains("sql_mode") && !definition.copiesQuery()) {
-            return settings + "EXECUTE IMMEDIATE " + literal(spelled); // appliers parse it under that mode
+            return settings + "EXECUTE IMMEDIATE " + literal(spelled); // Appliers parse it in that mode.
         }
         if (spelled.equals(own) || (placement == Placement.FIRST && !session.differs(DefinitionSetting.OLD_MODE))) {
             return settings + own;
@@ -185,16 +202,19 @@ final class TextRewriter {
         if (placement != Placement.NESTED) {
             cleanup.add(alter.cleanup());
         }
-        // As dynamic SQL, it does not see the variables of a routine.
+        // Dynamic SQL does not see the variables of an enclosing routine.
         return definition.placement() == Placement.FIRST
                 ? alter.text(own)
                 : "EXECUTE IMMEDIATE " + literal(alter.text(own));
     }
 
-    /** What {@code SET STATEMENT} has to set besides, so that the session computes as appliers do. */
+    /**
+     * Returns the additional {@code SET STATEMENT} assignments that make the session compute the same results as the
+     * appliers.
+     */
     private List<String> neutral(Definition definition, Placement placement, Set<DefinitionSetting> mentioned) {
         List<String> neutral = new ArrayList<>();
-        boolean runsLater = placement == Placement.NESTED || placement != definition.placement(); // stored, or prepared
+        boolean runsLater = placement == Placement.NESTED || placement != definition.placement(); // Stored or prepared.
         for (DefinitionSetting setting : session.settings()) {
             boolean mayDiffer = mentioned.contains(setting)
                     || (placement != Placement.NESTED && session.differs(setting))
@@ -238,12 +258,12 @@ final class TextRewriter {
         return renames.size() == 1 ? oneByOne : "IF TRUE THEN " + oneByOne + "; END IF";
     }
 
-    /** What {@code utf8} means in the session. */
+    /** Returns the character set that {@code utf8} denotes in the session. */
     private String utf8() {
         return session.holds(Fact.UTF8_IS_UTF8MB4) ? "utf8mb4" : "utf8mb3";
     }
 
-    /** Whether {@code sql} may assign it, other than as this class does. */
+    /** Returns whether {@code sql} may assign the setting. Assignments that this class generates are ignored. */
     private static boolean mentions(String sql, DefinitionSetting setting) {
         return Pattern.compile("(?i)" + setting.variable() + "`?\\s*:?=(?!DEFAULT|'" + LOCKING_COPY + ")")
                 .matcher(sql)
@@ -255,9 +275,9 @@ final class TextRewriter {
     }
 
     /**
-     * Makes the engine itself look at statements that are put together where no proxy sees them: in routines, events
-     * and blocks. One that would have another result on each node is replaced by an error. The check is plain SQL, so a
-     * dump of such a routine works on any MariaDB. Stateless.
+     * Makes the engine check dynamic SQL that the proxy cannot see, because it is built in routines, events and blocks.
+     * A statement that would have a different result on each node is replaced by an error. The check is plain SQL, so a
+     * dump of such a routine works on any MariaDB server. Stateless.
      */
     private static final class DynamicSqlGuard {
         private static final String ADVICE = "from dynamic SQL; send it as a separate statement";
@@ -265,14 +285,14 @@ final class TextRewriter {
                 "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO=1290, MESSAGE_TEXT='Shared DB cannot replicate this " + ADVICE
                         + "'";
 
-        /** See {@code Grants}. */
+        /** Matches role grants and revocations that name the current user or role. See {@code Grants}. */
         private static final String OWN_ROLE = "^\\s*(GRANT|REVOKE)\\b(?!.*\\bON\\b).*\\bCURRENT_(USER|ROLE)\\b";
 
         private static final String DEFINITION = "^\\s*(ALTER|CREATE)\\b(?!.*\\b(TEMPORARY|SELECT)\\b).*";
 
         private DynamicSqlGuard() {}
 
-        /** {@code expression}, which yields a statement, with the check around it unless it has one. */
+        /** Wraps {@code expression}, which evaluates to a statement, in the check, unless it is already wrapped. */
         static String around(String expression, List<DefinitionSetting> settings, boolean backslashEscapes) {
             if (expression.contains(ADVICE)) {
                 return expression;
@@ -285,7 +305,7 @@ final class TextRewriter {
                                 "IF(" + setting.isGlobal() + ",NULL," + literal.apply(DEFINITION + use) + ")"));
             }
             String bytes = "CAST(" + expression + " AS BINARY)";
-            // The first condition spares long statements of other kinds the second one.
+            // The first condition skips the expensive second one for long statements of other kinds.
             return "IF(" + bytes + " REGEXP " + literal.apply("(?i)(ALTER|CREATE|GRANT|REVOKE)\\s")
                     + " AND REGEXP_REPLACE(" + bytes + ", " + literal.apply(DynamicSql.QUOTED)
                     + ", ' x ') REGEXP CONCAT_WS('|'," + String.join(",", refused)

@@ -1,4 +1,4 @@
-/** Rewrites definitions so that they give the same result on every MariaDB. */
+/** Rewrites DDL so that it has the same result on every MariaDB engine. */
 @NullMarked
 package io.shareddb.engine.mysql.flavor.mariadb.ddl;
 

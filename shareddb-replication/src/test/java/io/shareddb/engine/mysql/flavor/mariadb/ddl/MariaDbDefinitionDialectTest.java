@@ -14,9 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code DefinitionIT} shows on engines is not repeated here. */
+/** Tests the rewritten text. Cases that {@code DefinitionIT} covers on real engines are not repeated here. */
 class MariaDbDefinitionDialectTest {
-    /** {@code utf8} is {@code utf8mb3}, no key orders the rows, no setting differs. */
+    /**
+     * The facts of a default session: {@code utf8} means {@code utf8mb3}, no key orders the rows, and no setting
+     * differs from its global value.
+     */
     private static final String USUAL = "";
 
     private static final DefinitionDialect DIALECT = new MariaDbFamily().definitions();
@@ -165,7 +168,7 @@ class MariaDbDefinitionDialectTest {
         }
     }
 
-    /** The engine says what is wrong with them. */
+    /** Reporting the syntax error is left to the engine. */
     @Test
     void textsThatBreakOffAnywhereAreRewrittenWithoutAFailure() {
         String sql =
