@@ -20,7 +20,7 @@ import io.shareddb.log.archive.TransactionRecord;
 import io.shareddb.log.position.EnginePosition;
 import io.shareddb.log.position.Gtid;
 
-/** MariaDB 10.6 and newer. */
+/** The flavor for MariaDB 10.6 and newer. */
 public final class MariaDbFamily implements MySqlFlavor {
 
     private static final AccountDialect ACCOUNTS = new MariaDbAccountDialect();
